@@ -6,6 +6,7 @@ import io.panal.api.request.Operation;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.NodeView;
 import io.panal.client.view.StandbyView;
 import io.panal.client.view.TaskView;
 import io.panal.containers.fence.LeaseExpiry;
@@ -59,8 +60,8 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         for (TestNode node : cluster.nodes()) {
             progress.await(
                     node.name() + " to be ready",
-                    () -> manager.get("/nodes/" + node.name())
-                            .text("Status.State")
+                    () -> new NodeView(manager.get("/nodes/" + node.name()))
+                            .state()
                             .equals("ready"));
         }
     }
@@ -198,19 +199,18 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
                 "service create --detach --no-resolve-image --name %s %s %s".formatted(name, options, ProbeImage.NAME);
         cluster.manager().panal(create, ProbeImage.command(arguments).toArray(String[]::new));
         progress.await("its task to start", () -> {
-            JsonObject status = readFirstTask(name).status();
-            if (!Set.of("running", "failed", "rejected").contains(status.text("State"))) {
-                throw new IOException("it is %s %s"
-                        .formatted(status.text("State"), status.text("Err"))
-                        .strip());
+            TaskView task = readFirstTask(name);
+            if (!Set.of("running", "failed", "rejected").contains(task.stateWord())) {
+                throw new IOException(
+                        "it is %s %s".formatted(task.stateWord(), task.error()).strip());
             }
             return true;
         });
-        JsonObject status = readFirstTask(name).status();
-        if (!status.text("State").equals("running")) {
-            throw new IOException("its task has failed: " + status.text("Err"));
+        TaskView task = readFirstTask(name);
+        if (!task.stateWord().equals("running")) {
+            throw new IOException("its task has failed: " + task.error());
         }
-        return status.text("ContainerStatus.ContainerID");
+        return task.containerId();
     }
 
     /// Returns the JSON of a service's oldest task.

@@ -11,6 +11,8 @@ import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.FrameReader;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ExecutionView;
+import io.panal.client.view.ProgressView;
 import io.panal.containers.fence.Freezer;
 import io.panal.kernel.system.CommandLines;
 import java.io.ByteArrayInputStream;
@@ -142,8 +144,9 @@ record TestNode(int number, long pid, Path clusterDirectory) {
     void upload(String path, byte[] archive) throws IOException {
         try (var messages = Json.sequence(new ByteArrayInputStream(send("POST", path, archive)))) {
             for (Object message = messages.next(); message != null; message = messages.next()) {
-                if (JsonObject.of(message).has("errorDetail")) {
-                    throw new IOException(JsonObject.of(message).text("errorDetail.message"));
+                var progress = new ProgressView(JsonObject.of(message));
+                if (progress.hasErrorDetail()) {
+                    throw new IOException(progress.errorMessage());
                 }
             }
         }
@@ -175,7 +178,7 @@ record TestNode(int number, long pid, Path clusterDirectory) {
             throw new IOException(failure.text(), failure);
         }
         return new ExecResult(
-                get("/exec/%s/json".formatted(id)).number("ExitCode"),
+                new ExecutionView(get("/exec/%s/json".formatted(id))).exitCode(),
                 output.toString().strip());
     }
 }

@@ -10,8 +10,8 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.ListKind;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.AddressView;
 import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.time.Duration;
@@ -132,35 +132,32 @@ public final class AddressCommands {
                                 arguments.isOn("hook-on-workers")));
         session.out().println(address);
         if (!arguments.isOn("detach")) {
-            JsonObject held = awaitSettled(address, session);
+            AddressView held = awaitSettled(address, session);
             session.err()
                     .println("Node %s holds it. Candidates: %s. Status: %s."
-                            .formatted(
-                                    held.text("Holder"),
-                                    String.join(", ", held.texts("Candidates")),
-                                    held.text("Status")));
+                            .formatted(held.holder(), String.join(", ", held.candidates()), held.status()));
         }
         return 0;
     }
 
     /// Polls until a moving address is stable on a node, and returns the address's status. Fails after about 30
     /// seconds.
-    private static JsonObject awaitSettled(String address, Session session) throws CommandFailure, IOException {
+    private static AddressView awaitSettled(String address, Session session) throws CommandFailure, IOException {
         Duration end = session.monotonicTime().plus(TIMEOUT);
         for (int settled = 0; ; ) {
             Interrupts.runOrFail(() -> session.pause(POLL_INTERVAL), "interrupted");
-            JsonObject status = session.engine().list(Operation.ADDRESS_LIST).stream()
-                    .filter(entry -> entry.text("Address").equals(address))
+            AddressView status = AddressView.listOf(session.engine().list(Operation.ADDRESS_LIST)).stream()
+                    .filter(entry -> entry.address().equals(address))
                     .findFirst()
                     .orElseThrow(() -> CommandFailure.because("address %s has been removed".formatted(address)));
-            settled = status.isTrue("IsSettled") ? settled + 1 : 0;
+            settled = status.isSettled() ? settled + 1 : 0;
             if (settled == SETTLED_POLLS) {
                 return status;
             }
             if (settled == 0 && session.monotonicTime().compareTo(end) > 0) {
                 throw CommandFailure.because(
                         "address %s is added, but does not work yet (%s). The nodes keep trying; `panal doctor` says what to do"
-                                .formatted(address, status.text("Status")));
+                                .formatted(address, status.status()));
             }
         }
     }
@@ -168,11 +165,11 @@ public final class AddressCommands {
     /// Implements `address ls`: prints the moving addresses, each with the current node.
     private static int list(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        for (JsonObject address : session.engine().list(Operation.ADDRESS_LIST)) {
+        for (AddressView address : AddressView.listOf(session.engine().list(Operation.ADDRESS_LIST))) {
             Map<String, @Nullable Object> row = new HashMap<>();
             List.of("Address", "Holder", "Hook", "Status").forEach(name -> row.put(name, address.text(name)));
             List.of("Candidates", "Constraints").forEach(name -> row.put(name, String.join(",", address.texts(name))));
-            String since = address.text("Since");
+            String since = address.since();
             row.put(
                     "Since",
                     since.isEmpty()

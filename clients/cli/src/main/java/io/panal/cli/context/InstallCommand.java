@@ -1,6 +1,5 @@
 package io.panal.cli.context;
 
-import io.panal.api.request.Operation;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
@@ -76,10 +75,7 @@ public final class InstallCommand {
                     "could not install Panal on %s: fix the error above, and repeat this command".formatted(server));
         }
         try (var engine = new EngineClient(() -> new HttpConnection(daemon), "")) {
-            session.out()
-                    .printf(
-                            "Panal runs on %s.%n",
-                            engine.get(Operation.SYSTEM_INFO).text("Name"));
+            session.out().printf("Panal runs on %s.%n", engine.info().name());
         } catch (IOException failure) {
             throw CommandFailure.because(
                     "Panal is installed, but does not respond (%s): run `panal doctor` on the server"

@@ -12,9 +12,9 @@ import io.panal.client.engine.DockerContexts;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RefusedException;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.ExitAction;
+import io.panal.client.view.UserView;
 import io.panal.images.outside.OutboundSettings;
 import io.panal.images.outside.WebClient;
 import io.panal.kernel.crypto.Certificates;
@@ -116,12 +116,12 @@ public final class LoginCommand {
                 description,
                 false,
                 Map.of("ca.pem", port.ca(), "cert.pem", Pem.text(key.chain()), "key.pem", Pem.text(key.key())));
-        JsonObject user = verify(context);
+        UserView user = verify(context);
         requireReplaceable();
         Optional<String> previousKey = findPreviousKey();
         store.store(contextName, context);
         previousKey.ifPresent(this::revoke);
-        session.out().printf("Logged in as %s until %s.%n", user.text("Name"), user.text("Key.ExpiresAt"));
+        session.out().printf("Logged in as %s until %s.%n", user.name(), user.keyExpiresAt());
         session.out().flush();
         ContextCommands.select(contextName, session);
     }
@@ -196,7 +196,7 @@ public final class LoginCommand {
     }
 
     /// Returns the user as whom the swarm knows the key of a context that is not stored yet.
-    private JsonObject verify(DockerContexts.Definition context)
+    private UserView verify(DockerContexts.Definition context)
             throws CommandFailure, IOException, InterruptedException {
         var temporary = new DockerContexts(Files.createTempDirectory("panal-key-"));
         try (Closeable _ = ExitAction.register(temporary::deleteConfiguration)) {
@@ -204,7 +204,7 @@ public final class LoginCommand {
             Duration end = session.monotonicTime().plus(PORT_TIMEOUT);
             while (true) {
                 try (EngineClient engine = connect(temporary)) {
-                    return engine.get(Operation.SYSTEM_WHOAMI);
+                    return new UserView(engine.get(Operation.SYSTEM_WHOAMI));
                 } catch (IOException failure) {
                     if (session.monotonicTime().compareTo(end) >= 0) {
                         throw CommandFailure.because(

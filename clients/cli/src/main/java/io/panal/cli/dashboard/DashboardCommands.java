@@ -7,8 +7,8 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.DashboardView;
 import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,7 +53,8 @@ public final class DashboardCommands implements Subcommand.Lookup {
                                         "Show which managers serve the dashboard",
                                         "",
                                         CommandUsage.Arity.NONE),
-                                (_, session) -> printStatus(session.engine().get(Operation.DASHBOARD_STATUS), session));
+                                (_, session) -> printStatus(
+                                        new DashboardView(session.engine().get(Operation.DASHBOARD_STATUS)), session));
                     case "stop" ->
                         new Subcommand.Leaf(
                                 CommandUsage.of(
@@ -74,24 +75,24 @@ public final class DashboardCommands implements Subcommand.Lookup {
         if (!oidc.isEmpty()) {
             options.put("Oidc", oidc);
         }
-        JsonObject previous = session.engine().get(Operation.DASHBOARD_STATUS);
-        String previousName = previous.text("Settings.Name");
+        DashboardView previous = new DashboardView(session.engine().get(Operation.DASHBOARD_STATUS));
+        String previousName = previous.name();
         for (String warning :
-                session.engine().post(Operation.DASHBOARD_SERVE, options).texts("Warnings")) {
+                session.engine().post(Operation.DASHBOARD_SERVE, options).warnings()) {
             session.err().println("Warning: " + warning);
         }
         if (arguments.isOn("detach")) {
             return 0;
         }
-        JsonObject status = awaitSettled(session);
+        DashboardView status = awaitSettled(session);
         OidcOptions.warnOfLostRoles(previous, status, session);
-        String name = status.text("Settings.Name");
+        String name = status.name();
         if (!previousName.isEmpty() && !previousName.equals(name)) {
             session.err().println("Sign-ins and passkeys of %s do not work at the new name.".formatted(previousName));
         }
         int exitCode = printStatus(status, session);
         session.out().println("\nPoint %s at managers only: workers do not serve it.".formatted(name));
-        if (Route.isPrivate(name) && status.text("Settings.Certificate").isEmpty()) {
+        if (Route.isPrivate(name) && status.certificate().isEmpty()) {
             session.out().println("Browsers must trust the swarm's CA, which `panal route ca` prints.");
         }
         session.out()
@@ -124,7 +125,7 @@ public final class DashboardCommands implements Subcommand.Lookup {
 
     /// Implements `dashboard stop`, and waits until no living manager serves the dashboard.
     private static int stop(Session session) throws CommandFailure, IOException {
-        String url = session.engine().get(Operation.DASHBOARD_STATUS).text("Url");
+        String url = new DashboardView(session.engine().get(Operation.DASHBOARD_STATUS)).url();
         session.engine().delete(Operation.DASHBOARD_STOP);
         if (!isSettled(awaitSettled(session))) {
             throw CommandFailure.because(
@@ -135,12 +136,12 @@ public final class DashboardCommands implements Subcommand.Lookup {
     }
 
     /// Polls until the managers follow the settings, the certificate has failed, or the time is up.
-    private static JsonObject awaitSettled(Session session) throws CommandFailure, IOException {
+    private static DashboardView awaitSettled(Session session) throws CommandFailure, IOException {
         Duration end = session.monotonicTime().plus(TIMEOUT);
         while (true) {
-            JsonObject status = session.engine().get(Operation.DASHBOARD_STATUS);
+            DashboardView status = new DashboardView(session.engine().get(Operation.DASHBOARD_STATUS));
             boolean lacksCertificate =
-                    !status.text("Problem").isEmpty() && status.text("Issuer").isEmpty();
+                    !status.problem().isEmpty() && status.issuer().isEmpty();
             if (isSettled(status) || lacksCertificate || session.monotonicTime().compareTo(end) > 0) {
                 return status;
             }
@@ -149,32 +150,31 @@ public final class DashboardCommands implements Subcommand.Lookup {
     }
 
     /// Returns whether a manager follows the settings, and all others do so or are down.
-    private static boolean isSettled(JsonObject status) {
-        List<JsonObject> living = status.trees("Managers").stream()
-                .filter(manager -> !manager.isTrue("IsDown"))
-                .toList();
-        return !living.isEmpty() && living.stream().allMatch(manager -> manager.isTrue("IsSettled"));
+    private static boolean isSettled(DashboardView status) {
+        List<DashboardView.Instance> living =
+                status.managers().stream().filter(manager -> !manager.isDown()).toList();
+        return !living.isEmpty() && living.stream().allMatch(manager -> manager.isSettled());
     }
 
     /// Prints the settings and each manager's state, and fails unless all living managers serve the dashboard.
-    private static int printStatus(JsonObject status, Session session) throws CommandFailure {
-        if (status.text("Url").isEmpty()) {
+    private static int printStatus(DashboardView status, Session session) throws CommandFailure {
+        if (status.url().isEmpty()) {
             throw CommandFailure.because("the swarm serves no dashboard: start one with `panal dashboard serve NAME`");
         }
-        List<String> allowed = status.texts("Settings.Allowed");
-        String certificate = status.text(status.text("Problem").isEmpty() ? "Issuer" : "Problem");
-        session.out().println("Dashboard:    " + status.text("Url"));
+        List<String> allowed = status.allowed();
+        String certificate = status.text(status.problem().isEmpty() ? "Issuer" : "Problem");
+        session.out().println("Dashboard:    " + status.url());
         session.out().println("Clients:      " + (allowed.isEmpty() ? "all" : String.join(", ", allowed)));
         session.out().println("Certificate:  " + (certificate.isEmpty() ? "ordered" : certificate));
         OidcOptions.print(status, session);
-        for (JsonObject manager : status.trees("Managers")) {
+        for (DashboardView.Instance manager : status.managers()) {
             session.out()
                     .println("Manager:      %s (%s): %s"
-                            .formatted(manager.text("Hostname"), manager.text("Address"), manager.text("Status")));
+                            .formatted(manager.hostname(), manager.address(), manager.status()));
         }
-        if (!status.text("Warning").isEmpty()) {
+        if (!status.warning().isEmpty()) {
             session.out().flush();
-            session.err().println("Warning: " + status.text("Warning"));
+            session.err().println("Warning: " + status.warning());
         }
         if (!isSettled(status)) {
             throw CommandFailure.because(

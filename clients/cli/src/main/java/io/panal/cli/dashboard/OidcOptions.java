@@ -8,6 +8,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.user.UserCommands;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.DashboardView;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -109,28 +110,26 @@ final class OidcOptions {
     }
 
     /// Prints the provider, the redirect URI and the roles of a dashboard's status, if it has a provider.
-    static void print(JsonObject status, Session session) {
-        if (status.text("Oidc.Issuer").isEmpty()) {
+    static void print(DashboardView status, Session session) {
+        if (status.oidc().issuer().isEmpty()) {
             return;
         }
         session.out()
                 .printf(
                         "Provider:     %s (client %s, scopes %s, claim %s%s)%n",
-                        status.text("Oidc.Issuer"),
-                        status.text("Oidc.Client.ID"),
-                        String.join(",", status.texts("Oidc.Scopes")),
-                        status.text("Oidc.GroupsClaim"),
-                        status.isTrue("Oidc.IgnoresAuthTime") ? ", auth_time ignored" : "");
-        session.out().println("Redirect URI: " + status.text("Url") + IdentityProvider.REDIRECT_PATH);
-        for (JsonObject role : status.trees("Oidc.Roles")) {
-            session.out()
-                    .println("Role:         " + role.text("Group") + ":"
-                            + UserCommands.describeRights(role.tree("Rights")));
+                        status.oidc().issuer(),
+                        status.oidc().clientId(),
+                        String.join(",", status.oidc().scopes()),
+                        status.oidc().groupsClaim(),
+                        status.oidc().ignoresAuthTime() ? ", auth_time ignored" : "");
+        session.out().println("Redirect URI: " + status.url() + IdentityProvider.REDIRECT_PATH);
+        for (DashboardView.Role role : status.oidc().roles()) {
+            session.out().println("Role:         " + role.group() + ":" + UserCommands.describeRights(role.rights()));
         }
     }
 
     /// Names the groups that had a role in the previous status, and have none now.
-    static void warnOfLostRoles(JsonObject previous, JsonObject status, Session session) {
+    static void warnOfLostRoles(DashboardView previous, DashboardView status, Session session) {
         for (String group : listGroups(previous)) {
             if (!listGroups(status).contains(group)) {
                 session.err().printf("Warning: group %s no longer has a role.%n", group);
@@ -138,9 +137,9 @@ final class OidcOptions {
         }
     }
 
-    private static List<String> listGroups(JsonObject status) {
-        return status.trees("Oidc.Roles").stream()
-                .map(role -> role.text("Group"))
+    private static List<String> listGroups(DashboardView status) {
+        return status.oidc().roles().stream()
+                .map(role -> role.group())
                 .distinct()
                 .toList();
     }

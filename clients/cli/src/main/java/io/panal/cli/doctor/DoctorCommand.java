@@ -12,10 +12,11 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.health.ProblemList;
 import io.panal.client.json.Json;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.client.view.NetworkCheckView;
 import io.panal.client.view.NodeView;
+import io.panal.client.view.ProblemView;
 import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -130,9 +131,9 @@ public final class DoctorCommand implements Subcommand.Action {
                     "fixed  created %s: the daemon keeps the firewall open for Panal from now on".formatted(file));
         }
         RequestPath repair = RequestPath.of(Operation.NETWORK_REPAIR).filters(Map.of("node", List.of("self")));
-        for (JsonObject node : session.engine().post(repair, null).trees("Nodes")) {
-            for (JsonObject difference : node.trees("Differences")) {
-                report.accept("fixed  %s (found: %s)".formatted(difference.text("What"), difference.text("Found")));
+        for (NetworkCheckView.Node node : new NetworkCheckView(session.engine().post(repair, null)).nodes()) {
+            for (NetworkCheckView.Difference difference : node.differences()) {
+                report.accept("fixed  %s (found: %s)".formatted(difference.what(), difference.found()));
             }
         }
     }
@@ -187,8 +188,7 @@ public final class DoctorCommand implements Subcommand.Action {
                         checks, entry.kind(), new Finding(entry.cause(), entry.remedy(), entry, list.causeOf(entry))));
         if (checks.getOrDefault("daemon", List.of()).isEmpty()
                 && checks.getOrDefault("runtime", List.of()).isEmpty()) {
-            String runtime =
-                    callWithTimeout(() -> engine.get(Operation.SYSTEM_INFO)).text("DefaultRuntime");
+            String runtime = callWithTimeout(() -> engine.info()).defaultRuntime();
             checks.put("new containers run by " + runtime, List.of());
             if (runtime.equals("crun")) {
                 checks.computeIfPresent(
@@ -250,9 +250,9 @@ public final class DoctorCommand implements Subcommand.Action {
                 checks.values().stream()
                         .flatMap(List::stream)
                         .filter(effect ->
-                                effect.cause().equals(Optional.of(cause.listed().text("ID"))))
+                                effect.cause().equals(Optional.of(cause.listed().id())))
                         .sorted(Comparator.comparing(Finding::isNote))
-                        .map(effect -> formatFinding(effect.listed().text("Kind"), effect, session))
+                        .map(effect -> formatFinding(effect.listed().kind(), effect, session))
                         .forEach(lines -> session.out().print(lines.indent(7)));
             }
             if (!causes.isEmpty()) {
@@ -263,13 +263,12 @@ public final class DoctorCommand implements Subcommand.Action {
 
     /// Formats a problem for the terminal, with the remedy on a second line.
     private static String formatFinding(String check, Finding finding, Session session) {
-        JsonObject listed = finding.listed();
-        String since = listed.has("Since") && !finding.isNote()
+        ProblemView listed = finding.listed();
+        String since = listed.hasSince() && !finding.isNote()
                 ? " (%s, began %s)"
                         .formatted(
-                                listed.text("Severity"),
-                                Text.formatAge(listed.text("Since"), session.now())
-                                        .toLowerCase(Locale.ROOT))
+                                listed.severity(),
+                                Text.formatAge(listed.since(), session.now()).toLowerCase(Locale.ROOT))
                 : "";
         return "%-6s %s: %s%s\n       > %s\n"
                 .formatted(finding.isNote() ? "note" : "WRONG", check, finding.description(), since, finding.remedy());

@@ -1,6 +1,7 @@
 package io.panal.cli.doctor;
 
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ProblemView;
 import java.util.Optional;
 
 /// A problem that `panal doctor` reports.
@@ -9,13 +10,13 @@ import java.util.Optional;
 /// @param remedy a command that fixes the problem, or other advice
 /// @param listed the entry in the daemon's list of problems; empty if a local check found the problem
 /// @param cause the ID of the listed problem that causes this problem
-record Finding(String description, String remedy, JsonObject listed, Optional<String> cause) {
+record Finding(String description, String remedy, ProblemView listed, Optional<String> cause) {
     Finding(String description, String remedy) {
-        this(description, remedy, JsonObject.empty(), Optional.empty());
+        this(description, remedy, new ProblemView(JsonObject.empty()), Optional.empty());
     }
 
     /// Returns whether this finding is only informational, and so does not make `panal doctor` fail.
     boolean isNote() {
-        return listed.text("Severity").equals("note");
+        return listed.severity().equals("note");
     }
 }

@@ -5,6 +5,7 @@ import io.panal.cli.table.ListKind;
 import io.panal.client.json.JsonObject;
 import io.panal.client.text.Text;
 import io.panal.client.view.PortView;
+import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,31 +50,30 @@ public final class ServiceRows {
     }
 
     /// Returns the text of the `MODE` column, such as `replicated` or `global job`.
-    private static String mode(JsonObject mode) {
-        if (mode.has("Global")) {
+    private static String mode(ServiceSpecView.Mode mode) {
+        if (mode.isGlobal()) {
             return "global";
         }
-        if (mode.has("ReplicatedJob")) {
+        if (mode.isReplicatedJob()) {
             return "replicated job";
         }
-        return mode.has("GlobalJob") ? "global job" : "replicated";
+        return mode.isGlobalJob() ? "global job" : "replicated";
     }
 
     /// Returns the text of the `REPLICAS` column, such as `2/3`, with completions for a job.
     private static String replicas(ServiceView service) {
-        JsonObject status = service.serviceStatus();
-        String counted = status.number("RunningTasks") + "/" + status.number("DesiredTasks");
-        JsonObject job = service.replicatedJob();
-        if (service.isReplicatedJob()) {
+        ServiceView.Counts status = service.serviceStatus();
+        String counted = status.runningTasks() + "/" + status.desiredTasks();
+        JsonObject job = service.spec().replicatedJob();
+        if (service.spec().mode().isReplicatedJob()) {
             // For jobs, the number of completed tasks matters; running tasks are still working on it.
-            return counted + " (" + status.number("CompletedTasks") + "/" + job.number("TotalCompletions")
-                    + " completed)";
+            return counted + " (" + status.completedTasks() + "/" + job.number("TotalCompletions") + " completed)";
         }
-        if (service.isGlobalJob()) {
-            long completed = status.number("CompletedTasks");
-            return counted + " (" + completed + "/" + (status.number("DesiredTasks") + completed) + " completed)";
+        if (service.spec().mode().isGlobalJob()) {
+            long completed = status.completedTasks();
+            return counted + " (" + completed + "/" + (status.desiredTasks() + completed) + " completed)";
         }
-        long most = service.maxReplicas();
+        long most = service.spec().taskTemplate().placement().maxReplicas();
         return most > 0 ? counted + " (max " + most + " per node)" : counted;
     }
 

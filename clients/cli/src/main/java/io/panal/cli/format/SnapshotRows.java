@@ -3,7 +3,7 @@ package io.panal.cli.format;
 import io.panal.api.text.Sizes;
 import io.panal.cli.command.Session;
 import io.panal.cli.table.Columns;
-import io.panal.client.json.JsonObject;
+import io.panal.client.view.SnapshotView;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
@@ -15,42 +15,40 @@ public final class SnapshotRows {
     ///
     /// @param response the daemon's response, with the list in `Snapshots`
     /// @return the exit status: 1 if the table is incomplete
-    public static int print(JsonObject response, Session session) {
+    public static int print(SnapshotView.Listing response, Session session) {
         session.out().print(table(response));
-        printWarning(response, session);
-        return response.text("Warning").isEmpty() ? 0 : 1;
+        printWarning(response.warning(), session);
+        return response.warning().isEmpty() ? 0 : 1;
     }
 
     /// Prints the daemon's warning about snapshots that cannot be read, if the response has one.
-    public static void printWarning(JsonObject response, Session session) {
-        if (!response.text("Warning").isEmpty()) {
+    public static void printWarning(String warning, Session session) {
+        if (!warning.isEmpty()) {
             session.out().flush();
-            session.err().println("Warning: " + response.text("Warning") + ".");
+            session.err().println("Warning: " + warning + ".");
         }
     }
 
     /// Renders backup snapshots as an aligned table. The column `CHECK` appears once a snapshot has a verdict.
-    private static String table(JsonObject response) {
-        boolean hasChecks = response.trees("Snapshots").stream().anyMatch(snapshot -> snapshot.has("Check"));
+    private static String table(SnapshotView.Listing response) {
+        boolean hasChecks = response.snapshots().stream().anyMatch(snapshot -> snapshot.hasCheck());
         var text = new StringBuilder("ID\tTIME\tNODE\tMETHOD\tSIZE\t%sSWARM\n".formatted(hasChecks ? "CHECK\t" : ""));
-        for (JsonObject snapshot : response.trees("Snapshots")) {
+        for (SnapshotView snapshot : response.snapshots()) {
             text.append("%s\t%s\t%s\t%s\t%s\t%s%s\n"
                     .formatted(
-                            snapshot.text("ID"),
+                            snapshot.id(),
                             time(snapshot),
-                            snapshot.text("Hostname"),
-                            snapshot.text("Method"),
-                            snapshot.has("SizeBytes") ? Sizes.decimal(snapshot.number("SizeBytes")) : "",
-                            hasChecks ? snapshot.text("Check") + "\t" : "",
-                            snapshot.isTrue("IsOwn") ? "this one" : snapshot.text("Swarm")));
+                            snapshot.hostname(),
+                            snapshot.method(),
+                            snapshot.hasSizeBytes() ? Sizes.decimal(snapshot.sizeBytes()) : "",
+                            hasChecks ? snapshot.check() + "\t" : "",
+                            snapshot.isOwn() ? "this one" : snapshot.swarm()));
         }
         return Columns.align(text.toString());
     }
 
     /// Returns a snapshot's creation time as an ISO 8601 UTC timestamp, truncated to seconds.
-    public static String time(JsonObject snapshot) {
-        return Instant.parse(snapshot.text("Time"))
-                .truncatedTo(ChronoUnit.SECONDS)
-                .toString();
+    public static String time(SnapshotView snapshot) {
+        return Instant.parse(snapshot.takenAt()).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 }

@@ -74,7 +74,7 @@ public final class TaskRows {
         if (isTable && session.isTerminal()) {
             sorted.stream()
                     .filter(task -> task.isSubstitute())
-                    .map(task -> ImageNames.displayName(task.image()))
+                    .map(task -> ImageNames.displayName(task.spec().image()))
                     .distinct()
                     .forEach(image -> session.err()
                             .println("%s is made from Debian's packages, and is not the official image"
@@ -94,7 +94,7 @@ public final class TaskRows {
     private static Map<String, @Nullable Object> row(TaskView task, NameLookups names, boolean shorten, Instant now)
             throws IOException {
         Map<String, @Nullable Object> row = new LinkedHashMap<>();
-        String image = task.image();
+        String image = task.spec().image();
         String error = task.error();
         error = shorten ? Text.truncate(error, ERROR_LENGTH_MAX) : error;
         row.put("ID", shorten ? Text.shortId(task.id()) : task.id());

@@ -9,6 +9,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ResultView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -76,11 +77,11 @@ final class NetworkCreate implements Subcommand.Action {
             // Without this, older daemons create a second network with the same name.
             request.put("CheckDuplicate", true);
         }
-        JsonObject created = session.engine().post(Operation.NETWORK_CREATE, request.map());
-        if (!created.text("Warning").isEmpty()) {
-            session.err().println("WARNING: " + created.text("Warning"));
+        ResultView created = session.engine().post(Operation.NETWORK_CREATE, request.map());
+        if (!created.warning().isEmpty()) {
+            session.err().println("WARNING: " + created.warning());
         }
-        session.out().println(created.text("Id"));
+        session.out().println(created.id());
         return 0;
     }
 

@@ -7,8 +7,8 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.ListKind;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.NetworkCheckView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,17 +52,17 @@ final class NetworkDoctor implements Subcommand.Action {
         boolean isTable = format.isEmpty() || format.startsWith("table");
         Map<String, List<String>> limit = arguments.has("node") ? Map.of("node", arguments.all("node")) : Map.of();
         if (fix) {
-            JsonObject repaired = session.engine()
-                    .post(RequestPath.of(Operation.NETWORK_REPAIR).filters(limit), null);
+            NetworkCheckView repaired = new NetworkCheckView(session.engine()
+                    .post(RequestPath.of(Operation.NETWORK_REPAIR).filters(limit), null));
             print(session, isTable ? "Repaired:" : "", format, rows(repaired, true));
         }
-        JsonObject found =
-                session.engine().get(RequestPath.of(Operation.NETWORK_CHECK).filters(limit));
-        List<JsonObject> nodes = found.trees("Nodes");
+        NetworkCheckView found = new NetworkCheckView(
+                session.engine().get(RequestPath.of(Operation.NETWORK_CHECK).filters(limit)));
+        List<NetworkCheckView.Node> nodes = found.nodes();
         List<Map<String, @Nullable Object>> differences = rows(found, false);
         print(session, isTable && fix ? "Remaining differences:" : "", format, differences);
         boolean hasErrors = printNodeErrors(session, nodes);
-        if (found.text("Scope").equals("node") && !nodes.getFirst().text("ID").isEmpty()) {
+        if (found.scope().equals("node") && !nodes.getFirst().id().isEmpty()) {
             session.err()
                     .println(
                             "This node is not a manager, so it checked only its own networks; a manager checks all nodes.");
@@ -77,7 +77,7 @@ final class NetworkDoctor implements Subcommand.Action {
     }
 
     /// Returns the message that the nodes' kernel networking matches the desired state.
-    private static String noDifferencesMessage(List<JsonObject> nodes) {
+    private static String noDifferencesMessage(List<NetworkCheckView.Node> nodes) {
         return nodes.size() == 1
                 ? "The networks of %s have no differences.".formatted(name(nodes.getFirst()))
                 : "The networks of %d nodes have no differences.".formatted(nodes.size());
@@ -86,15 +86,15 @@ final class NetworkDoctor implements Subcommand.Action {
     /// Prints the nodes that did not respond, and the problems that nodes report.
     ///
     /// @return whether anything was printed
-    private static boolean printNodeErrors(Session session, List<JsonObject> nodes) {
+    private static boolean printNodeErrors(Session session, List<NetworkCheckView.Node> nodes) {
         boolean any = false;
-        for (JsonObject node : nodes) {
-            String error = node.text("Error");
+        for (NetworkCheckView.Node node : nodes) {
+            String error = node.error();
             if (!error.isEmpty()) {
                 session.err().println("node %s did not respond: %s".formatted(name(node), error));
                 any = true;
             }
-            for (String problem : node.texts("Problems")) {
+            for (String problem : node.problems()) {
                 session.err().println("node %s: %s".formatted(name(node), problem));
                 any = true;
             }
@@ -103,22 +103,22 @@ final class NetworkDoctor implements Subcommand.Action {
     }
 
     /// Returns the node's hostname, or the ID if the hostname is unknown.
-    private static String name(JsonObject node) {
-        return node.text("Hostname").isEmpty() ? node.text("ID") : node.text("Hostname");
+    private static String name(NetworkCheckView.Node node) {
+        return node.hostname().isEmpty() ? node.id() : node.hostname();
     }
 
     /// Returns one table row per difference between a node's actual and desired network state.
-    private static List<Map<String, @Nullable Object>> rows(JsonObject response, boolean isRepaired) {
+    private static List<Map<String, @Nullable Object>> rows(NetworkCheckView response, boolean isRepaired) {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        for (JsonObject node : response.trees("Nodes")) {
-            for (JsonObject difference : node.trees("Differences")) {
+        for (NetworkCheckView.Node node : response.nodes()) {
+            for (NetworkCheckView.Difference difference : node.differences()) {
                 rows.add(Map.of(
                         "Node", name(node),
-                        "NodeID", node.text("ID"),
-                        "Where", difference.text("Where"),
-                        "What", difference.text("What"),
-                        "Found", difference.text("Found"),
-                        "Wanted", difference.text("Wanted"),
+                        "NodeID", node.id(),
+                        "Where", difference.where(),
+                        "What", difference.what(),
+                        "Found", difference.found(),
+                        "Wanted", difference.desired(),
                         "Mended", Boolean.toString(isRepaired)));
             }
         }

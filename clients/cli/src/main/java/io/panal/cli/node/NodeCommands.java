@@ -3,8 +3,8 @@ package io.panal.cli.node;
 import io.panal.api.request.Operation;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.EngineClient;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.InfoView;
 import io.panal.client.view.NodeView;
 import java.io.IOException;
 import java.util.List;
@@ -47,8 +47,8 @@ public final class NodeCommands {
         if (!reference.equals("self")) {
             return reference;
         }
-        JsonObject info = engine.get(Operation.SYSTEM_INFO);
-        String id = info.text("Swarm.NodeID");
+        InfoView info = engine.info();
+        String id = info.swarm().nodeId();
         if (id.isEmpty()) {
             // The daemon's refusal to list nodes contains the reason.
             NodeView.listOf(engine.list(Operation.NODE_LIST));

@@ -6,6 +6,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.format.Inspection;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.NodeView;
 import java.io.IOException;
 import java.util.List;
 
@@ -36,7 +37,7 @@ final class NodeInspect implements Subcommand.Action {
         Inspection.Lookup lookup = reference ->
                 NodeCommands.inspect(session.engine(), NodeCommands.resolveSelf(session.engine(), reference));
         return format.equals("pretty")
-                ? Inspection.run(arguments.operands(), NodePretty::show, lookup, session)
+                ? Inspection.run(arguments.operands(), node -> NodePretty.show(new NodeView(node)), lookup, session)
                 : Inspection.run(arguments.operands(), format, KIND, lookup, session);
     }
 }

@@ -11,6 +11,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
 import io.panal.client.view.NodeView;
+import io.panal.client.view.TlsInfoView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,7 +58,7 @@ final class NodeList implements Subcommand.Action {
                 session.engine().list(RequestPath.of(Operation.NODE_LIST).filters(arguments.filters())));
         nodes.sort((one, other) -> Text.NATURAL.compare(one.hostname(), other.hostname()));
         JsonObject info =
-                nodes.isEmpty() || quiet ? JsonObject.empty() : session.engine().get(Operation.SYSTEM_INFO);
+                nodes.isEmpty() || quiet ? JsonObject.empty() : session.engine().info();
         List<Map<String, @Nullable Object>> rows = new ArrayList<>(nodes.size());
         for (NodeView node : nodes) {
             rows.add(row(node, info));
@@ -87,7 +88,7 @@ final class NodeList implements Subcommand.Action {
     /// Compares a node's CA with the swarm's CA in `info`, and returns `Ready`, `Needs Rotation` or `Unknown`.
     private static String tlsStatus(NodeView node, JsonObject info) {
         JsonObject expected = info.tree("Swarm.Cluster.TLSInfo");
-        JsonObject held = node.tlsInfo();
+        TlsInfoView held = node.tlsInfo();
         if (expected.map().isEmpty() || held.map().isEmpty()) {
             return "Unknown";
         }

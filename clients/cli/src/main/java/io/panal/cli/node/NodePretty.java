@@ -1,9 +1,9 @@
 package io.panal.cli.node;
 
 import io.panal.api.text.Sizes;
-import io.panal.client.json.JsonObject;
 import io.panal.client.text.Text;
 import io.panal.client.view.NodeView;
+import io.panal.client.view.TlsInfoView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,34 +14,34 @@ final class NodePretty {
     private NodePretty() {}
 
     /// Formats a node for `node inspect --pretty`.
-    static String show(JsonObject node) {
+    static String show(NodeView node) {
         var out = new StringBuilder();
-        out.append("ID:\t\t\t").append(node.text("ID")).append('\n');
-        String name = node.text("Spec.Name");
+        out.append("ID:\t\t\t").append(node.id()).append('\n');
+        String name = node.name();
         if (!name.isEmpty()) {
             out.append("Name:\t\t\t").append(name).append('\n');
         }
-        Map<String, String> labels = new TreeMap<>(node.strings("Spec.Labels"));
+        Map<String, String> labels = new TreeMap<>(node.labels());
         if (!labels.isEmpty()) {
             out.append("Labels:\n");
             labels.forEach((key, value) -> appendLabel(out, key, value));
         }
-        out.append("Hostname:              \t").append(node.text("Description.Hostname"));
-        out.append("\nJoined at:             \t").append(formatTime(node.text("CreatedAt")));
-        out.append("\nStatus:\n State:\t\t\t").append(Text.capitalize(node.text("Status.State")));
-        String message = node.text("Status.Message");
+        out.append("Hostname:              \t").append(node.hostname());
+        out.append("\nJoined at:             \t").append(formatTime(node.createdAt()));
+        out.append("\nStatus:\n State:\t\t\t").append(Text.capitalize(node.state()));
+        String message = node.statusMessage();
         if (!message.isEmpty()) {
             out.append("\n Message:              \t").append(Text.capitalize(message));
         }
-        out.append("\n Availability:         \t").append(Text.capitalize(node.text("Spec.Availability")));
-        String address = node.text("Status.Addr");
+        out.append("\n Availability:         \t").append(Text.capitalize(node.availability()));
+        String address = node.address();
         if (!address.isEmpty()) {
             out.append("\n Address:\t\t").append(address);
         }
         out.append('\n');
-        appendManagerStatus(out, new NodeView(node));
-        appendDescription(out, new NodeView(node));
-        appendTlsInfo(out, node.tree("Description.TLSInfo"));
+        appendManagerStatus(out, node);
+        appendDescription(out, node);
+        appendTlsInfo(out, node.tlsInfo());
         return out.toString();
     }
 
@@ -69,32 +69,30 @@ final class NodePretty {
 
     /// Appends a node's platform, resources, plugins and engine details to the `--pretty` output.
     private static void appendDescription(StringBuilder out, NodeView node) {
-        JsonObject description = node.description();
-        out.append("Platform:\n Operating System:\t").append(description.text("Platform.OS"));
-        out.append("\n Architecture:\t\t").append(description.text("Platform.Architecture"));
-        out.append("\nResources:\n CPUs:\t\t\t").append(description.number("Resources.NanoCPUs") / 1_000_000_000L);
-        out.append("\n Memory:\t\t").append(Sizes.binary(description.number("Resources.MemoryBytes")));
+
+        out.append("Platform:\n Operating System:\t").append(node.platform().os());
+        out.append("\n Architecture:\t\t").append(node.platform().architecture());
+        out.append("\nResources:\n CPUs:\t\t\t").append(node.nanoCpus() / 1_000_000_000L);
+        out.append("\n Memory:\t\t").append(Sizes.binary(node.memoryBytes()));
         out.append('\n');
-        appendPlugins(out, description);
-        out.append("Engine Version:\t\t")
-                .append(description.text("Engine.EngineVersion"))
-                .append('\n');
-        Map<String, String> labels = new TreeMap<>(description.strings("Engine.Labels"));
+        appendPlugins(out, node);
+        out.append("Engine Version:\t\t").append(node.engineVersion()).append('\n');
+        Map<String, String> labels = new TreeMap<>(node.engineLabels());
         if (!labels.isEmpty()) {
             out.append("Engine Labels:\n");
             labels.forEach((key, value) -> appendLabel(out, key, value));
         }
     }
 
-    private static void appendPlugins(StringBuilder out, JsonObject description) {
+    private static void appendPlugins(StringBuilder out, NodeView node) {
         Map<String, List<String>> byType = new TreeMap<>();
-        for (JsonObject plugin : description.trees("Engine.Plugins")) {
-            List<String> names = byType.get(plugin.text("Type"));
+        for (NodeView.Plugin plugin : node.plugins()) {
+            List<String> names = byType.get(plugin.type());
             if (names == null) {
                 names = new ArrayList<>();
-                byType.put(plugin.text("Type"), names);
+                byType.put(plugin.type(), names);
             }
-            names.add(plugin.text("Name"));
+            names.add(plugin.name());
         }
         if (byType.isEmpty()) {
             return;
@@ -107,14 +105,12 @@ final class NodePretty {
                 .append('\n'));
     }
 
-    private static void appendTlsInfo(StringBuilder out, JsonObject tls) {
-        if (tls.text("TrustRoot").isEmpty()) {
+    private static void appendTlsInfo(StringBuilder out, TlsInfoView tls) {
+        if (tls.trustRoot().isEmpty()) {
             return;
         }
-        out.append("TLS Info:\n TrustRoot:\n").append(tls.text("TrustRoot"));
-        out.append("\n Issuer Subject:\t").append(tls.text("CertIssuerSubject"));
-        out.append("\n Issuer Public Key:\t")
-                .append(tls.text("CertIssuerPublicKey"))
-                .append('\n');
+        out.append("TLS Info:\n TrustRoot:\n").append(tls.trustRoot());
+        out.append("\n Issuer Subject:\t").append(tls.issuerSubject());
+        out.append("\n Issuer Public Key:\t").append(tls.issuerPublicKey()).append('\n');
     }
 }

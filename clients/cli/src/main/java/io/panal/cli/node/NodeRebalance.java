@@ -8,9 +8,9 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.Columns;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.client.view.RebalanceView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -41,28 +41,28 @@ final class NodeRebalance implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
-        JsonObject plan = engine.get(path(Operation.REBALANCE_PLAN, arguments));
-        for (JsonObject staying : plan.trees("Staying")) {
-            session.out().println("%s is left alone: %s.".formatted(staying.text("Service"), staying.text("Reason")));
+        RebalanceView.Plan plan = new RebalanceView.Plan(engine.get(path(Operation.REBALANCE_PLAN, arguments)));
+        for (RebalanceView.Staying staying : plan.staying()) {
+            session.out().println("%s is left alone: %s.".formatted(staying.service(), staying.reason()));
         }
         RequestPath path = path(Operation.REBALANCE_LIST, arguments);
         if (arguments.isOn("dry-run")) {
-            printMoves(plan.trees("Moves"), session);
+            printMoves(plan.moves(), session);
         } else {
             // The leader computes a fresh plan, so print the leader's moves, including any earlier rebalance that
             // is still running.
-            Set<String> finishedEarlier = engine.list(path).stream()
-                    .filter(one -> !one.isTrue("UnderWay"))
+            Set<String> finishedEarlier = RebalanceView.listOf(engine.list(path)).stream()
+                    .filter(one -> !one.isUnderWay())
                     .map(NodeRebalance::identity)
                     .collect(Collectors.toSet());
             var _ = engine.post(path(Operation.REBALANCE_BEGIN, arguments), null);
-            List<JsonObject> begun = listCurrentRebalances(engine, path, finishedEarlier);
+            List<RebalanceView> begun = listCurrentRebalances(engine, path, finishedEarlier);
             printMoves(moves(begun), session);
             if (!arguments.isOn("detach") && !begun.isEmpty()) {
                 reportOutcome(follow(session, path, finishedEarlier), session);
             }
         }
-        if (plan.isTrue("Partial")) {
+        if (plan.isPartial()) {
             session.out().println("That is the most for one rebalance: run the command again afterwards.");
         }
         return 0;
@@ -74,26 +74,26 @@ final class NodeRebalance implements Subcommand.Action {
     }
 
     /// Returns a key that identifies one rebalance: the service and the start time.
-    private static String identity(JsonObject rebalance) {
-        return rebalance.text("Service") + " " + rebalance.text("StartedAt");
+    private static String identity(RebalanceView rebalance) {
+        return rebalance.service() + " " + rebalance.startedAt();
     }
 
     /// Fetches the services' rebalances, omitting the rebalances that ended before this command started.
-    private static List<JsonObject> listCurrentRebalances(
+    private static List<RebalanceView> listCurrentRebalances(
             EngineClient engine, RequestPath path, Set<String> finishedEarlier) throws IOException {
-        return engine.list(path).stream()
+        return RebalanceView.listOf(engine.list(path)).stream()
                 .filter(one -> !finishedEarlier.contains(identity(one)))
                 .toList();
     }
 
     /// Returns the task relocations of all these rebalances.
-    private static List<JsonObject> moves(List<JsonObject> rebalances) {
-        return rebalances.stream().flatMap(one -> one.trees("Moves").stream()).toList();
+    private static List<RebalanceView.Move> moves(List<RebalanceView> rebalances) {
+        return rebalances.stream().flatMap(one -> one.moves().stream()).toList();
     }
 
-    private static void printMoves(List<JsonObject> moves, Session session) {
+    private static void printMoves(List<RebalanceView.Move> moves, Session session) {
         String rows = moves.stream()
-                .map(move -> "%s\t%s\t%s\n".formatted(move.text("Task"), move.text("From"), move.text("To")))
+                .map(move -> "%s\t%s\t%s\n".formatted(move.task(), move.from(), move.to()))
                 .sorted(Text.NATURAL)
                 .collect(Collectors.joining());
         session.out().print(moves.isEmpty() ? "No task needs to move.\n" : Columns.align("TASK\tFROM\tTO\n" + rows));
@@ -102,19 +102,19 @@ final class NodeRebalance implements Subcommand.Action {
 
     /// Polls the rebalances and prints each change of a task's move. Returns the final states once all rebalances
     /// have ended.
-    private static List<JsonObject> follow(Session session, RequestPath path, Set<String> finishedEarlier)
+    private static List<RebalanceView> follow(Session session, RequestPath path, Set<String> finishedEarlier)
             throws CommandFailure, IOException {
         Map<String, String> lastLineByTask = new HashMap<>();
         while (true) {
-            List<JsonObject> now = listCurrentRebalances(session.engine(), path, finishedEarlier);
-            for (JsonObject move : moves(now)) {
+            List<RebalanceView> now = listCurrentRebalances(session.engine(), path, finishedEarlier);
+            for (RebalanceView.Move move : moves(now)) {
                 String line = describeMove(move);
-                if (!line.isEmpty() && !line.equals(lastLineByTask.put(move.text("Task"), line))) {
-                    session.out().println(move.text("Task") + ": " + line);
+                if (!line.isEmpty() && !line.equals(lastLineByTask.put(move.task(), line))) {
+                    session.out().println(move.task() + ": " + line);
                 }
             }
             session.out().flush();
-            if (now.stream().noneMatch(one -> one.isTrue("UnderWay"))) {
+            if (now.stream().noneMatch(one -> one.isUnderWay())) {
                 return now;
             }
             try {
@@ -128,27 +128,24 @@ final class NodeRebalance implements Subcommand.Action {
 
     /// Returns the progress text of a task's relocation, such as `starting on node2`; empty if there is nothing to
     /// report.
-    private static String describeMove(JsonObject move) {
-        String reason =
-                move.text("Err").isEmpty() ? "" : " (" + move.text("Err").replace('\n', ' ') + ")";
-        return switch (move.text("State")) {
-            case "starting" -> "starting on " + move.text("To") + reason;
-            case "moved" -> "runs on " + move.text("To");
-            case "failed" -> "did not start on " + move.text("To") + reason;
-            case "stayed" -> "stays on " + move.text("From");
-            default -> move.has("WaitsFor") ? "waits for " + move.text("WaitsFor") : "";
+    private static String describeMove(RebalanceView.Move move) {
+        String reason = move.error().isEmpty() ? "" : " (" + move.error().replace('\n', ' ') + ")";
+        return switch (move.state()) {
+            case "starting" -> "starting on " + move.to() + reason;
+            case "moved" -> "runs on " + move.to();
+            case "failed" -> "did not start on " + move.to() + reason;
+            case "stayed" -> "stays on " + move.from();
+            default -> move.hasWaitsFor() ? "waits for " + move.waitsFor() : "";
         };
     }
 
     /// Prints the number of moved tasks, or throws if a task did not move or a rebalance reported a problem.
-    private static void reportOutcome(List<JsonObject> ended, Session session) throws CommandFailure {
-        List<JsonObject> moves = moves(ended);
-        long moved = moves.stream()
-                .filter(move -> move.text("State").equals("moved"))
-                .count();
+    private static void reportOutcome(List<RebalanceView> ended, Session session) throws CommandFailure {
+        List<RebalanceView.Move> moves = moves(ended);
+        long moved = moves.stream().filter(move -> move.state().equals("moved")).count();
         String reasons = ended.stream()
-                .filter(one -> !one.text("Message").isEmpty())
-                .map(one -> "; %s: %s".formatted(one.text("Service"), one.text("Message")))
+                .filter(one -> !one.message().isEmpty())
+                .map(one -> "; %s: %s".formatted(one.service(), one.message()))
                 .collect(Collectors.joining());
         if (moved < moves.size() || !reasons.isEmpty()) {
             throw CommandFailure.because(

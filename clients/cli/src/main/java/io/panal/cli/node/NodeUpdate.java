@@ -11,7 +11,6 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.view.NodeView;
-import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.TaskView;
 import java.io.IOException;
 import java.util.List;
@@ -37,8 +36,8 @@ final class NodeUpdate implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String reference = arguments.operand(0);
-        JsonObject node = NodeCommands.inspect(session.engine(), reference);
-        ServiceSpecView spec = new ServiceSpecView(node.tree("Spec"));
+        NodeView node = NodeCommands.inspect(session.engine(), reference);
+        JsonObject spec = node.spec();
         if (arguments.has("role")) {
             spec.put("Role", arguments.text("role"));
         }
@@ -57,12 +56,12 @@ final class NodeUpdate implements Subcommand.Action {
             labels.map().remove(key);
         }
         if (arguments.text("availability").equals("drain") && session.engine().isPanal()) {
-            NodeWhatIf.warnOfDrain(node.text("ID"), session);
+            NodeWhatIf.warnOfDrain(node.id(), session);
         }
-        send(session.engine(), new NodeView(node));
+        send(session.engine(), node);
         session.out().println(reference);
-        if (arguments.text("availability").equals("drain") && node.isTrue("HasMembers")) {
-            var filters = Map.of("node", List.of(node.text("ID")), "desired-state", List.of("running"));
+        if (arguments.text("availability").equals("drain") && node.hasMembers()) {
+            var filters = Map.of("node", List.of(node.id()), "desired-state", List.of("running"));
             session.out().flush();
             for (TaskView task : TaskView.listOf(
                     session.engine().list(RequestPath.of(Operation.TASK_LIST).filters(filters)))) {

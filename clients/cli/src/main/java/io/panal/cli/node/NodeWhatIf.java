@@ -11,9 +11,9 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.client.view.ForecastView;
 import io.panal.client.view.NodeView;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ final class NodeWhatIf implements Subcommand.Action {
         boolean isOfAll = arguments.operands().isEmpty();
         String format = arguments.text("format");
         GoTemplate template = FormatTemplates.parse(format);
-        List<JsonObject> forecasts = isOfAll
+        List<ForecastView> forecasts = isOfAll
                 ? fetchAllForecasts(isDrain, session)
                 : List.of(fetchForecast(arguments.operand(0), isDrain, session.engine()));
         if (forecasts.isEmpty()) {
@@ -60,7 +60,7 @@ final class NodeWhatIf implements Subcommand.Action {
                     .filter(forecast -> !isOfAll || !isHarmless(forecast))
                     .forEach(forecast -> session.out().println(formatForecast(forecast, isDrain)));
             session.out().println(isOfAll ? summary(forecasts, isDrain) : verdict(forecasts.getFirst(), isDrain));
-            if (forecasts.getFirst().isTrue("Partial")) {
+            if (forecasts.getFirst().isPartial()) {
                 session.out().println("This covers only the stacks that you may see.");
             }
         } else {
@@ -68,8 +68,7 @@ final class NodeWhatIf implements Subcommand.Action {
                     .println(format.equals("json") ? Json.compact(forecast.map()) : template.render(forecast.map())));
         }
         return forecasts.stream()
-                        .allMatch(forecast ->
-                                arguments.isOn("strict") ? isHarmless(forecast) : forecast.isTrue("Survives"))
+                        .allMatch(forecast -> arguments.isOn("strict") ? isHarmless(forecast) : forecast.survives())
                 ? 0
                 : OUTAGE_EXIT_CODE;
     }
@@ -78,11 +77,11 @@ final class NodeWhatIf implements Subcommand.Action {
     /// drain.
     static void warnOfDrain(String id, Session session) throws CommandFailure, IOException {
         try {
-            JsonObject forecast = session.engine().get(path(id, true).with("brief", true));
+            ForecastView forecast =
+                    new ForecastView(session.engine().get(path(id, true).with("brief", true)));
             if (!isHarmless(forecast)) {
                 session.err()
-                        .print("With %s drained:\n%s"
-                                .formatted(forecast.text("Hostname"), formatConsequences(forecast)));
+                        .print("With %s drained:\n%s".formatted(forecast.hostname(), formatConsequences(forecast)));
             }
         } catch (RefusedException refused) {
             if (!refused.isNotFound()) {
@@ -99,10 +98,10 @@ final class NodeWhatIf implements Subcommand.Action {
 
     /// Fetches the predicted effects of a node's failure or drain. Throws if the node is unknown or the daemon is
     /// too old.
-    private static JsonObject fetchForecast(String reference, boolean isDrain, EngineClient engine)
+    private static ForecastView fetchForecast(String reference, boolean isDrain, EngineClient engine)
             throws CommandFailure, IOException {
         String name = NodeCommands.resolveSelf(engine, reference);
-        Optional<JsonObject> forecast = find(path(name, isDrain), engine);
+        Optional<ForecastView> forecast = find(path(name, isDrain), engine);
         if (forecast.isEmpty()) {
             // Throws the daemon's error if the 404 was caused by an unknown node.
             NodeView _ = NodeCommands.inspect(engine, name);
@@ -113,10 +112,10 @@ final class NodeWhatIf implements Subcommand.Action {
 
     /// Fetches a forecast for each node that is not down. One request per node lets other clients' requests
     /// interleave, and leaves no work behind after an interrupt.
-    private static List<JsonObject> fetchAllForecasts(boolean isDrain, Session session)
+    private static List<ForecastView> fetchAllForecasts(boolean isDrain, Session session)
             throws CommandFailure, IOException {
         List<NodeView> nodes = NodeView.listOf(session.engine().list(Operation.NODE_LIST));
-        List<JsonObject> forecasts = new ArrayList<>();
+        List<ForecastView> forecasts = new ArrayList<>();
         for (NodeView node : nodes) {
             if (!node.state().equals("down")) {
                 find(path(node.id(), isDrain).with("brief", true), session.engine())
@@ -128,14 +127,14 @@ final class NodeWhatIf implements Subcommand.Action {
             }
         }
         session.out().print(session.isTerminal() ? "\033[K" : "");
-        forecasts.sort(Comparator.comparing(forecast -> forecast.text("Hostname"), Text.NATURAL));
+        forecasts.sort(Comparator.comparing(forecast -> forecast.hostname(), Text.NATURAL));
         return forecasts;
     }
 
     /// Sends a GET request and returns the response; empty for status 404.
-    private static Optional<JsonObject> find(RequestPath path, EngineClient engine) throws IOException {
+    private static Optional<ForecastView> find(RequestPath path, EngineClient engine) throws IOException {
         try {
-            return Optional.of(engine.get(path));
+            return Optional.of(new ForecastView(engine.get(path)));
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 return Optional.empty();
@@ -149,50 +148,50 @@ final class NodeWhatIf implements Subcommand.Action {
     }
 
     /// Returns whether a node's failure or drain is predicted to cause neither outages nor warnings.
-    private static boolean isHarmless(JsonObject forecast) {
-        return forecast.trees("Consequences").stream()
-                .allMatch(consequence -> consequence.text("Severity").equals("note"));
+    private static boolean isHarmless(ForecastView forecast) {
+        return forecast.consequences().stream()
+                .allMatch(consequence -> consequence.severity().equals("note"));
     }
 
     /// Formats the predicted effects of one node's failure or drain, with a heading.
-    private static String formatForecast(JsonObject forecast, boolean isDrain) {
+    private static String formatForecast(ForecastView forecast, boolean isDrain) {
         String lines = formatConsequences(forecast);
         return "If %s %s now:\n%s"
                 .formatted(
-                        forecast.text("Hostname"),
+                        forecast.hostname(),
                         isDrain ? "is drained" : "dies",
                         lines.isEmpty() ? "  nothing changes\n" : lines);
     }
 
     /// Formats each predicted effect of losing a node, with severity and any remedy.
-    private static String formatConsequences(JsonObject forecast) {
+    private static String formatConsequences(ForecastView forecast) {
         var text = new StringBuilder();
-        for (JsonObject consequence : forecast.trees("Consequences")) {
-            String object = (consequence.text("Object.Type") + " " + consequence.text("Object.Name")).strip();
-            text.append("  %-9s %s: %s\n".formatted(consequence.text("Severity"), object, consequence.text("Effect")));
-            if (!consequence.text("Cure").isEmpty()) {
-                text.append("            -> %s\n".formatted(consequence.text("Cure")));
+        for (ForecastView.Consequence consequence : forecast.consequences()) {
+            String object = (consequence.objectType() + " " + consequence.objectName()).strip();
+            text.append("  %-9s %s: %s\n".formatted(consequence.severity(), object, consequence.effect()));
+            if (!consequence.remedy().isEmpty()) {
+                text.append("            -> %s\n".formatted(consequence.remedy()));
             }
         }
         return text.toString();
     }
 
     /// Returns one sentence on whether a node's failure or drain would cause an outage.
-    private static String verdict(JsonObject forecast, boolean isDrain) {
-        if (forecast.isTrue("Survives")) {
+    private static String verdict(ForecastView forecast, boolean isDrain) {
+        if (forecast.survives()) {
             return isHarmless(forecast)
                     ? "Nothing that works now stays out of service."
                     : "Nothing that works now stays out of service, but see the warnings.";
         }
-        return forecast.text("Hostname")
+        return forecast.hostname()
                 + (isDrain ? " cannot be drained without an outage." : " is a single point of failure.");
     }
 
     /// Returns the closing line, which names the nodes whose failure or drain would cause an outage.
-    private static String summary(List<JsonObject> forecasts, boolean isDrain) {
+    private static String summary(List<ForecastView> forecasts, boolean isDrain) {
         List<String> names = forecasts.stream()
-                .filter(forecast -> !forecast.isTrue("Survives"))
-                .map(forecast -> forecast.text("Hostname"))
+                .filter(forecast -> !forecast.survives())
+                .map(forecast -> forecast.hostname())
                 .toList();
         return "%s: %s (%d of %d nodes that are up)."
                 .formatted(

@@ -7,9 +7,9 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.view.NodeView;
+import io.panal.client.view.RegistryView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.SwarmView;
 import java.io.IOException;
@@ -66,11 +66,10 @@ public final class RegistryCommand implements Subcommand.Action {
     /// another storage node is available.
     private static int open(Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
-        String keeper =
-                engine.get(Operation.SWARM_INSPECT).strings("Spec.Labels").getOrDefault(LABEL, "");
-        JsonObject now = keeper.isEmpty() || isUnavailable(engine, keeper)
-                ? assignStorageNode(engine, engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID"))
-                : engine.get(Operation.REGISTRY);
+        String keeper = engine.swarm().labels().getOrDefault(LABEL, "");
+        RegistryView now = keeper.isEmpty() || isUnavailable(engine, keeper)
+                ? assignStorageNode(engine, engine.info().swarm().nodeId())
+                : new RegistryView(engine.get(Operation.REGISTRY));
         int status = printStatus(session, now);
         if (status == 0) {
             session.out().print("""
@@ -80,7 +79,7 @@ public final class RegistryCommand implements Subcommand.Action {
                         docker build -t %1$s/app .
                         docker push %1$s/app
                         docker service create --name app %1$s/app
-                    """.formatted(now.text("Address")));
+                    """.formatted(now.address()));
         }
         return status;
     }
@@ -98,8 +97,8 @@ public final class RegistryCommand implements Subcommand.Action {
     ///
     /// @param nodeId the node that stores the images; empty to disable the registry
     /// @return the registry's state on the daemon's node
-    private static JsonObject assignStorageNode(EngineClient engine, String nodeId) throws IOException {
-        SwarmView swarm = new SwarmView(engine.get(Operation.SWARM_INSPECT));
+    private static RegistryView assignStorageNode(EngineClient engine, String nodeId) throws IOException {
+        SwarmView swarm = engine.swarm();
         Map<String, @Nullable Object> labels = new TreeMap<>(swarm.labels());
         if (nodeId.isEmpty()) {
             labels.remove(LABEL);
@@ -108,13 +107,13 @@ public final class RegistryCommand implements Subcommand.Action {
         }
         ServiceSpecView spec = new ServiceSpecView(swarm.spec().put("Labels", labels));
         engine.post(RequestPath.of(Operation.SWARM_UPDATE).with("version", swarm.version()), spec.map());
-        return engine.get(RequestPath.of(Operation.REGISTRY).with("keeper", nodeId));
+        return new RegistryView(engine.get(RequestPath.of(Operation.REGISTRY).with("keeper", nodeId)));
     }
 
     /// Implements `registry status`. Returns exit code 1 if the built-in registry is disabled.
     private static int status(Session session) throws CommandFailure, IOException {
-        JsonObject now = session.engine().get(Operation.REGISTRY);
-        if (now.text("Keeper").isEmpty()) {
+        RegistryView now = new RegistryView(session.engine().get(Operation.REGISTRY));
+        if (now.keeperId().isEmpty()) {
             session.out().println("The swarm has no registry. `panal registry` on a manager opens one.");
             return 1;
         }
@@ -123,13 +122,13 @@ public final class RegistryCommand implements Subcommand.Action {
 
     /// Prints the registry's address and storage node, and returns exit code 0. Throws if the registry is
     /// unreachable.
-    private static int printStatus(Session session, JsonObject registry) throws CommandFailure {
-        if (!registry.text("Problem").isEmpty()) {
-            throw CommandFailure.because("the registry cannot be reached on this node: " + registry.text("Problem"));
+    private static int printStatus(Session session, RegistryView registry) throws CommandFailure {
+        if (!registry.problem().isEmpty()) {
+            throw CommandFailure.because("the registry cannot be reached on this node: " + registry.problem());
         }
         session.out()
                 .println("The swarm's registry is at %s on every node. Node %s stores the images."
-                        .formatted(registry.text("Address"), storageNodeName(registry)));
+                        .formatted(registry.address(), storageNodeName(registry)));
         return 0;
     }
 
@@ -137,10 +136,10 @@ public final class RegistryCommand implements Subcommand.Action {
     /// works on a previous storage node.
     private static int remove(Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
-        JsonObject now = engine.get(Operation.REGISTRY);
-        boolean isOther = !now.text("Keeper").isEmpty()
-                && !now.text("Keeper").equals(engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID"));
-        if (!isOther && !now.text("Keeper").isEmpty()) {
+        RegistryView now = new RegistryView(engine.get(Operation.REGISTRY));
+        boolean isOther = !now.keeperId().isEmpty()
+                && !now.keeperId().equals(engine.info().swarm().nodeId());
+        if (!isOther && !now.keeperId().isEmpty()) {
             assignStorageNode(engine, "");
         }
         engine.delete(Operation.REGISTRY_REMOVE);
@@ -154,7 +153,7 @@ public final class RegistryCommand implements Subcommand.Action {
     }
 
     /// Returns the hostname, or else the ID, of the node that stores the registry's images.
-    private static String storageNodeName(JsonObject registry) {
-        return registry.text("Hostname").isEmpty() ? registry.text("Keeper") : registry.text("Hostname");
+    private static String storageNodeName(RegistryView registry) {
+        return registry.hostname().isEmpty() ? registry.keeperId() : registry.hostname();
     }
 }

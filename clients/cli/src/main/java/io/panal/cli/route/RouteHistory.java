@@ -12,6 +12,8 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.route.SwarmRoutes;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ProxyView;
+import io.panal.client.view.RequestsView;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -91,7 +93,8 @@ final class RouteHistory {
         List<String> lines = new ArrayList<>();
         for (JsonObject node :
                 session.engine().list(RequestPath.of(Operation.ROUTE_PROXIES).with("requests", count))) {
-            SwarmRoutes.nodeProblem(node).ifPresent(problem -> session.err().println("Warning: " + problem));
+            SwarmRoutes.nodeProblem(new ProxyView(node))
+                    .ifPresent(problem -> session.err().println("Warning: " + problem));
             for (String line : node.texts("Requests")) {
                 int end = line.indexOf(' ') + 1;
                 lines.add(line.substring(0, end) + node.text("Hostname") + " " + line.substring(end));
@@ -121,14 +124,14 @@ final class RouteHistory {
     }
 
     private static int printTop(Arguments arguments, Session session) throws CommandFailure, IOException {
-        JsonObject summary = session.engine().get(toRequest(Operation.ROUTE_TOP, arguments));
-        List<JsonObject> paths = summary.trees("Paths");
+        RequestsView summary = new RequestsView(session.engine().get(toRequest(Operation.ROUTE_TOP, arguments)));
+        List<RequestsView> paths = summary.paths();
         int count = new BigInteger(arguments.text("paths", "20"))
                 .min(BigInteger.valueOf(paths.size()))
                 .intValue();
         session.out().print(PATHS.render(arguments.text("format"), toRows(paths.subList(0, count))));
-        List<JsonObject> releases = summary.trees("Periods").reversed().stream()
-                .filter(period -> period.number("Release") > 0 || period.number("Requests") > 0)
+        List<RequestsView> releases = summary.periods().reversed().stream()
+                .filter(period -> period.release() > 0 || period.requests() > 0)
                 .toList();
         if (!arguments.has("format") && !releases.isEmpty()) {
             session.out().print("\n" + RELEASES.render("", toRows(releases)));
@@ -137,18 +140,18 @@ final class RouteHistory {
         return 0;
     }
 
-    private static List<Map<String, @Nullable Object>> toRows(List<JsonObject> summaries) {
+    private static List<Map<String, @Nullable Object>> toRows(List<RequestsView> summaries) {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        for (JsonObject summary : summaries) {
+        for (RequestsView summary : summaries) {
             Map<String, @Nullable Object> row = new HashMap<>();
-            row.put("Path", summary.text("Path"));
-            row.put("Since", summary.text("Since"));
-            row.put("Release", summary.number("Release") == 0 ? "earlier" : Long.toString(summary.number("Release")));
+            row.put("Path", summary.path());
+            row.put("Since", summary.since());
+            row.put("Release", summary.release() == 0 ? "earlier" : Long.toString(summary.release()));
             for (String field : List.of("Requests", "Errors")) {
                 row.put(field, Long.toString(summary.number(field)));
             }
             for (String field : List.of("P50", "P95")) {
-                row.put(field, summary.number("Requests") == 0 ? "-" : summary.number(field + "Millis") + "ms");
+                row.put(field, summary.requests() == 0 ? "-" : summary.number(field + "Millis") + "ms");
             }
             rows.add(row);
         }

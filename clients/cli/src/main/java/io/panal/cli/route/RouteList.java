@@ -6,9 +6,9 @@ import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.ListKind;
-import io.panal.client.json.JsonObject;
 import io.panal.client.route.SwarmRoutes;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.RequestsView;
 import io.panal.client.view.RouteView;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -58,11 +58,11 @@ final class RouteList implements Subcommand.Action {
             row.put("Ready", isRoute ? Long.toString(route.ready()) : "");
             row.put("Issuer", route.issuer());
             row.put("Expires", route.end().replaceFirst("T.*", ""));
-            JsonObject recent = route.trafficRecent();
-            long requests = recent.number("Requests");
+            RequestsView recent = route.trafficRecent();
+            long requests = recent.requests();
             row.put("Requests", isRoute ? Long.toString(requests) : "");
-            row.put("Failed", isRoute ? Long.toString(recent.number("Errors") + recent.number("Timeouts")) : "");
-            row.put("Time", requests == 0 ? "-" : recent.number("WaitMillis") / requests + "ms");
+            row.put("Failed", isRoute ? Long.toString(recent.errors() + recent.timeouts()) : "");
+            row.put("Time", requests == 0 ? "-" : recent.waitMillis() / requests + "ms");
             String idle = route.isAsleep() ? "asleep" : "no task is ready";
             String serving = route.hasEnd() ? "ok" : "getting a certificate";
             row.put(

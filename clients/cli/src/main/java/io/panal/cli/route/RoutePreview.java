@@ -17,6 +17,7 @@ import io.panal.cli.table.ListKind;
 import io.panal.client.json.JsonObject;
 import io.panal.client.route.ProxySource;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.NetworkView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,10 +57,7 @@ final class RoutePreview implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         boolean isOfFiles = arguments.has("compose-file");
         Map<String, String> labels = RouteSettings.applyOptions(
-                isOfFiles
-                        ? Map.of()
-                        : session.engine().get(Operation.SWARM_INSPECT).strings("Spec.Labels"),
-                arguments);
+                isOfFiles ? Map.of() : session.engine().swarm().labels(), arguments);
         labels.put(Label.HTTPS_TRAEFIK_LABELS.key(), "true");
         RouteSettings.acceptConstraintLabels(labels);
         var settings = new HttpsSettings(labels);
@@ -100,7 +98,7 @@ final class RoutePreview implements Subcommand.Action {
             // Docker's ingress network says nothing about Panal's.
             boolean isOfPanal = !isOfFiles && session.engine().isPanal();
             List<JsonObject> networks = isOfPanal ? session.engine().list(Operation.NETWORK_LIST) : List.of();
-            session.err().println("Note: " + ProxySource.describe(networks));
+            session.err().println("Note: " + ProxySource.describe(NetworkView.listOf(networks)));
         }
         String format = arguments.text("format");
         session.out().print(LISTING.render(format, rows));

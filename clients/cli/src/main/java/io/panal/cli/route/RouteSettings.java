@@ -73,7 +73,7 @@ final class RouteSettings implements Subcommand.Action {
         // This request fails on Docker, which would otherwise store the labels without any effect.
         boolean isWaiting = RouteView.listOf(session.engine().list(Operation.ROUTE_LIST)).stream()
                 .anyMatch(route -> !route.problem().isEmpty());
-        SwarmView swarm = new SwarmView(session.engine().get(Operation.SWARM_INSPECT));
+        SwarmView swarm = session.engine().swarm();
         Map<String, String> labels = applyOptions(swarm.labels(), arguments);
         Optional<TraefikImport> traefik = readTraefikIfNeeded(new HttpsSettings(labels), arguments, session);
         Optional<TraefikFiles> files = traefik.map(TraefikImport::files);

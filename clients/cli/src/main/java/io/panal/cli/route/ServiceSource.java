@@ -88,7 +88,7 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
     }
 
     /// Converts a compose service to a partial Engine API spec, with the fields needed to compute HTTPS routes.
-    private static JsonObject ofCompose(String name, JsonObject service, JsonObject project) {
+    private static ServiceSpecView ofCompose(String name, JsonObject service, JsonObject project) {
         ServiceSpecView spec = new ServiceSpecView(JsonObject.empty()
                 .put("Name", project.text("name") + "_" + name)
                 .put("Labels", service.tree("deploy.labels").put(StackPlan.LABEL, project.text("name")))

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.panal.api.model.Label;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.MountView;
 import io.panal.client.view.SecretView;
 import java.io.IOException;
@@ -56,10 +56,10 @@ final class TraefikMounts {
     /// The working directory of Traefik's container, against which relative paths are resolved.
     private final Path workingDirectory;
 
-    TraefikMounts(JsonObject container, ServiceSource swarm) {
+    TraefikMounts(ContainerSpecView container, ServiceSource swarm) {
         engine = swarm.engine();
-        workingDirectory = Path.of("/").resolve(container.text("Dir"));
-        for (MountView mount : MountView.listOf(container.trees("Mounts"))) {
+        workingDirectory = Path.of("/").resolve(container.workingDirectory());
+        for (MountView mount : container.mounts()) {
             String source = mount.source();
             sources.put(
                     containerPath(mount.target()),
@@ -72,13 +72,13 @@ final class TraefikMounts {
                         default -> new Source.Unreadable("the %s %s".formatted(mount.type(), source));
                     });
         }
-        for (JsonObject config : container.trees("Configs")) {
-            sources.put(Path.of("/").resolve(config.text("File.Name")), new Source.Config(config.text("ConfigName")));
+        for (ContainerSpecView.Reference config : container.configs()) {
+            sources.put(Path.of("/").resolve(config.fileName()), new Source.Config(config.configName()));
         }
-        for (JsonObject secret : container.trees("Secrets")) {
+        for (ContainerSpecView.Reference secret : container.secrets()) {
             sources.put(
-                    Path.of("/run/secrets").resolve(secret.text("File.Name")),
-                    new Source.Unreadable("the secret " + secret.text("SecretName")));
+                    Path.of("/run/secrets").resolve(secret.fileName()),
+                    new Source.Unreadable("the secret " + secret.secretName()));
         }
     }
 

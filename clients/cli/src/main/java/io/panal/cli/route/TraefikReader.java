@@ -13,6 +13,7 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.Session;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ContainerSpecView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,7 +83,8 @@ final class TraefikReader {
         this.traefik = traefik;
         this.session = session;
         this.backends = new TraefikBackends(swarm.specs(), traefik.map(service -> ServiceSource.spec(service.spec())));
-        this.mounts = new TraefikMounts(traefik.map(TraefikService::container).orElse(JsonObject.empty()), swarm);
+        this.mounts = new TraefikMounts(
+                traefik.map(TraefikService::container).orElse(new ContainerSpecView(JsonObject.empty())), swarm);
     }
 
     /// Returns whether the user passed `--traefik-file ""`, to use only Traefik's labels and no files.
@@ -163,7 +165,7 @@ final class TraefikReader {
                 mounts.replace(parts[0], parts[1]);
                 continue;
             }
-            var alone = new TraefikMounts(JsonObject.empty(), swarm);
+            var alone = new TraefikMounts(new ContainerSpecView(JsonObject.empty()), swarm);
             alone.replace("/", fileOption);
             for (TraefikDocument document : alone.readFiles("/")) {
                 JsonObject content = parse(document);

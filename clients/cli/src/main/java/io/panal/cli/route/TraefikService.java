@@ -1,11 +1,12 @@
 package io.panal.cli.route;
 
 import io.panal.api.request.Operation;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
-import io.panal.client.view.MountView;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.NetworkView;
 import io.panal.client.view.PortView;
+import io.panal.client.view.ServiceSpecView;
+import io.panal.client.view.TaskSpecView;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 /// The swarm service that runs Traefik 2 or 3.
 ///
 /// @param spec the service spec, in the Engine API's format
-record TraefikService(JsonObject spec) {
+record TraefikService(ServiceSpecView spec) {
     /// Matches the name of a Traefik image in any registry, except version 1.
     private static final Pattern IMAGE = Pattern.compile("(.*/)?traefik(:(?!v?1\\b)[^/]*|@.*)?");
     /// Captures the name and value of a Traefik command line flag.
@@ -34,7 +35,7 @@ record TraefikService(JsonObject spec) {
     /// @throws CommandFailure if the named service is missing, or the choice is ambiguous
     static Optional<TraefikService> find(ServiceSource swarm, String name) throws CommandFailure {
         List<TraefikService> all = swarm.services().stream()
-                .map(TraefikService::new)
+                .map(spec -> new TraefikService(new ServiceSpecView(spec)))
                 .filter(service ->
                         name.isEmpty() ? service.isTraefik() : service.name().equals(name))
                 .toList();
@@ -56,17 +57,17 @@ record TraefikService(JsonObject spec) {
     }
 
     String name() {
-        return spec.text("Name");
+        return spec.name();
     }
 
     /// Returns the `ContainerSpec` of Traefik's service.
-    JsonObject container() {
-        return spec.tree("TaskTemplate.ContainerSpec");
+    ContainerSpecView container() {
+        return spec.containerSpec();
     }
 
     Map<String, String> environment() {
         Map<String, String> variables = new TreeMap<>();
-        container().texts("Env").stream()
+        container().env().stream()
                 .map(variable -> variable.split("=", 2))
                 .filter(parts -> parts.length == 2)
                 .forEach(parts -> variables.put(parts[0], parts[1]));
@@ -92,8 +93,8 @@ record TraefikService(JsonObject spec) {
     /// joins repeated lists and accepts a single dash.
     Map<String, String> flags() {
         Map<String, String> flags = new TreeMap<>();
-        String line = String.join(" ", container().texts("Command")) + " "
-                + String.join(" ", container().texts("Args"));
+        String line = String.join(" ", container().command()) + " "
+                + String.join(" ", container().args());
         for (String word : line.split("[\"']?[\\s\\\\]+[\"']?(?=--|-[a-zA-Z]{3,}[.=])", -1)) {
             Matcher flag = FLAG.matcher(word);
             if (flag.matches()) {
@@ -113,8 +114,8 @@ record TraefikService(JsonObject spec) {
     /// Returns the published port, 80 or 443, that maps to a container port, or 0 if none. On the host network,
     /// returns the port unchanged.
     int publishedWebPort(int port, ServiceSource swarm) throws IOException {
-        for (JsonObject network : spec.trees("TaskTemplate.Networks")) {
-            String target = network.text("Target");
+        for (TaskSpecView.Attachment network : spec.taskTemplate().networks()) {
+            String target = network.target();
             String name = swarm.engine().isEmpty()
                     ? target
                     : new NetworkView(swarm.engine().get().get(Operation.NETWORK_INSPECT, target)).name();
@@ -131,19 +132,18 @@ record TraefikService(JsonObject spec) {
 
     /// Returns the service's port mappings that publish port 80 or 443, except for UDP.
     private Stream<PortView> webPorts() {
-        return PortView.listOf(spec.trees("EndpointSpec.Ports")).stream()
+        return spec.ports().stream()
                 .filter(port -> List.of(80L, 443L).contains(port.publishedPort())
                         && !port.protocol().equals("udp"));
     }
 
     private boolean hasBindMount() {
-        return MountView.listOf(container().trees("Mounts")).stream()
-                .anyMatch(mount -> mount.type().equals("bind"));
+        return container().mounts().stream().anyMatch(mount -> mount.type().equals("bind"));
     }
 
     /// Returns whether the service appears to run Traefik, judging by the image or the provider options.
     private boolean isTraefik() {
-        return IMAGE.matcher(container().text("Image")).matches()
+        return IMAGE.matcher(container().image()).matches()
                 || Stream.concat(flags().keySet().stream(), environmentOptions().keySet().stream())
                         .anyMatch(option -> option.matches("providers\\.(docker|swarm).*"));
     }

@@ -55,7 +55,7 @@ record SecretCreate(FileKind kind) implements Subcommand.Action {
         session.out()
                 .println(session.engine()
                         .post(Verb.CREATE.of(kind.word()), request.map())
-                        .text("ID"));
+                        .id());
         return 0;
     }
 

@@ -6,8 +6,8 @@ import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.format.Inspection;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.SecretView;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -36,17 +36,18 @@ record SecretInspect(FileKind kind) implements Subcommand.Action {
             throw CommandFailure.because("--format is incompatible with human friendly format");
         }
         return arguments.isOn("pretty")
-                ? Inspection.run(arguments.operands(), this::pretty, lookup, session)
+                ? Inspection.run(arguments.operands(), object -> pretty(new SecretView(object)), lookup, session)
                 : Inspection.run(arguments.operands(), arguments.text("format"), Inspection.Kind.ANY, lookup, session);
     }
 
     /// Formats a secret or config for `inspect --pretty`.
-    private String pretty(JsonObject object) {
+    private String pretty(SecretView object) {
         var out = new StringBuilder();
         boolean secret = kind == FileKind.SECRET;
-        out.append(secret ? "ID:              " : "ID:\t\t\t").append(object.text("ID"));
-        out.append(secret ? "\nName:              " : "\nName:\t\t\t").append(object.text("Spec.Name"));
-        var labels = new TreeMap<>(object.strings("Spec.Labels"));
+        out.append(secret ? "ID:              " : "ID:\t\t\t").append(object.id());
+        out.append(secret ? "\nName:              " : "\nName:\t\t\t")
+                .append(object.spec().name());
+        var labels = new TreeMap<>(object.spec().labels());
         if (!labels.isEmpty()) {
             out.append("\nLabels:");
             labels.forEach((name, value) -> out.append("\n - ")
@@ -55,13 +56,13 @@ record SecretInspect(FileKind kind) implements Subcommand.Action {
                     .append(value));
         }
         if (secret) {
-            out.append("\nDriver:            ").append(object.text("Spec.Driver.Name"));
+            out.append("\nDriver:            ").append(object.spec().driverName());
         }
         String gap = secret ? "        " : "            \t";
-        out.append("\nCreated at:").append(gap).append(formatTime(object.text("CreatedAt")));
-        out.append("\nUpdated at:").append(gap).append(formatTime(object.text("UpdatedAt")));
+        out.append("\nCreated at:").append(gap).append(formatTime(object.createdAt()));
+        out.append("\nUpdated at:").append(gap).append(formatTime(object.updatedAt()));
         if (!secret) {
-            byte[] data = Base64.getDecoder().decode(object.text("Spec.Data"));
+            byte[] data = Base64.getDecoder().decode(object.spec().data());
             out.append("\nData:\n")
                     .append(new String(data, StandardCharsets.UTF_8))
                     .append('\n');

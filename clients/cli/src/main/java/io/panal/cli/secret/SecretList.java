@@ -8,9 +8,9 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.format.LabelColumn;
 import io.panal.cli.table.ListKind;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.client.view.SecretView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,20 +46,21 @@ record SecretList(FileKind kind) implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        List<JsonObject> objects =
-                session.engine().list(RequestPath.of(Verb.LIST.of(kind.word())).filters(arguments.filters()));
-        objects.sort((one, other) -> Text.NATURAL.compare(one.text("Spec.Name"), other.text("Spec.Name")));
+        List<SecretView> objects = SecretView.listOf(
+                session.engine().list(RequestPath.of(Verb.LIST.of(kind.word())).filters(arguments.filters())));
+        objects.sort((one, other) ->
+                Text.NATURAL.compare(one.spec().name(), other.spec().name()));
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        for (JsonObject object : objects) {
+        for (SecretView object : objects) {
             Map<String, @Nullable Object> row = new HashMap<>();
-            row.put("ID", object.text("ID"));
-            row.put("Name", object.text("Spec.Name"));
-            row.put("CreatedAt", Text.formatAge(object.text("CreatedAt"), session.now()));
-            row.put("UpdatedAt", Text.formatAge(object.text("UpdatedAt"), session.now()));
-            row.put("Labels", LabelColumn.format(object.strings("Spec.Labels")));
-            row.put("Label", LabelColumn.lookup(object.strings("Spec.Labels")));
+            row.put("ID", object.id());
+            row.put("Name", object.spec().name());
+            row.put("CreatedAt", Text.formatAge(object.createdAt(), session.now()));
+            row.put("UpdatedAt", Text.formatAge(object.updatedAt(), session.now()));
+            row.put("Labels", LabelColumn.format(object.spec().labels()));
+            row.put("Label", LabelColumn.lookup(object.spec().labels()));
             if (kind == FileKind.SECRET) {
-                row.put("Driver", object.text("Spec.Driver.Name"));
+                row.put("Driver", object.spec().driverName());
             }
             rows.add(row);
         }

@@ -11,7 +11,6 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.progress.FrameReader;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.StandardStreams;
-import io.panal.client.view.ServiceSpecView;
 import io.panal.kernel.system.ProcessSignals;
 import java.io.Closeable;
 import java.io.IOException;
@@ -48,11 +47,11 @@ public final class ExecCommand {
 
     /// Runs the command in the container, and returns the command's exit code.
     private static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        ServiceSpecView spec = buildSpec(arguments, session);
+        JsonObject spec = buildSpec(arguments, session);
         if (arguments.isOn("detach")) {
             String id = session.engine()
                     .post(RequestPath.of(Operation.CONTAINER_EXEC, arguments.operand(0)), spec.map())
-                    .text("Id");
+                    .id();
             session.engine().post(RequestPath.of(Operation.EXEC_START, id), Map.of("Detach", true));
             return 0;
         }
@@ -61,8 +60,8 @@ public final class ExecCommand {
         if (hasInput && hasTerminal && !StandardStreams.isTerminal(0)) {
             throw CommandFailure.because("the input device is not a TTY: leave out -t");
         }
-        try (var process = ContainerExec.start(
-                session.endpoint(), arguments.operand(0), new ServiceSpecView(spec.put("AttachStdin", hasInput)))) {
+        try (var process =
+                ContainerExec.start(session.endpoint(), arguments.operand(0), spec.put("AttachStdin", hasInput))) {
             try (Closeable _ = (hasInput && hasTerminal) ? StandardStreams.enterRawMode() : () -> {}) {
                 if (hasInput) {
                     Thread.ofPlatform().name("exec input").daemon().start(() -> copyInput(session.in(), process));
@@ -79,16 +78,16 @@ public final class ExecCommand {
     }
 
     /// Returns the API's description of the process. `--env NAME` takes the value from the client's environment.
-    private static ServiceSpecView buildSpec(Arguments arguments, Session session) {
+    private static JsonObject buildSpec(Arguments arguments, Session session) {
         List<String> variables = arguments.all("env").stream()
                 .map(entry -> session.environment().containsKey(entry) ? entry + "=" + session.variable(entry) : entry)
                 .toList();
-        ServiceSpecView spec = new ServiceSpecView(JsonObject.empty()
+        JsonObject spec = JsonObject.empty()
                 .put("Cmd", arguments.operands().subList(1, arguments.operands().size()))
                 .put("Env", variables)
                 .put("User", arguments.text("user"))
                 .put("WorkingDir", arguments.text("workdir"))
-                .put("Tty", arguments.isOn("tty")));
+                .put("Tty", arguments.isOn("tty"));
         if (arguments.isOn("tty")) {
             StandardStreams.size()
                     .ifPresent(size -> spec.put("ConsoleSize", List.of((long) size.rows(), (long) size.columns())));

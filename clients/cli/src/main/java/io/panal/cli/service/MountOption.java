@@ -36,7 +36,7 @@ final class MountOption {
         return arguments.invalid(flag, value, reason);
     }
 
-    private JsonObject parseMount(String value) throws CommandFailure {
+    private MountView parseMount(String value) throws CommandFailure {
         MountView mount = new MountView(JsonObject.empty().put("Type", "volume"));
         for (String field : CsvFields.of(value)) {
             String key = KeyValues.key(field).strip().toLowerCase(Locale.ROOT);

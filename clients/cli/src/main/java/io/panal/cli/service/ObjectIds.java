@@ -8,6 +8,8 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.view.NetworkView;
+import io.panal.client.view.SecretView;
+import io.panal.client.view.TaskSpecView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,18 +25,19 @@ final class ObjectIds {
 
     /// Parses an option's network attachments, and resolves each network name to an ID. The result is sorted by
     /// ID.
-    static List<JsonObject> networks(Arguments arguments, String flag, EngineClient engine)
+    static List<TaskSpecView.Attachment> networks(Arguments arguments, String flag, EngineClient engine)
             throws CommandFailure, IOException {
-        List<JsonObject> attachments = new ArrayList<>();
+        List<TaskSpecView.Attachment> attachments = new ArrayList<>();
         for (String value : arguments.all(flag)) {
-            JsonObject attachment = JsonObject.empty().put("Target", value);
+            TaskSpecView.Attachment attachment =
+                    new TaskSpecView.Attachment(JsonObject.empty().put("Target", value));
             if (value.indexOf('=') >= 0) {
                 attachment = parseAttachment(arguments, flag, value);
             }
-            attachment.put("Target", networkId(engine, attachment.text("Target")));
+            attachment.put("Target", networkId(engine, attachment.target()));
             attachments.add(attachment);
         }
-        attachments.sort(Comparator.comparing(attachment -> attachment.text("Target")));
+        attachments.sort(Comparator.comparing(attachment -> attachment.target()));
         return attachments;
     }
 
@@ -45,8 +48,9 @@ final class ObjectIds {
     }
 
     /// Parses the long syntax of `--network`, with the fields `name`, `alias` and `driver-opt`.
-    private static JsonObject parseAttachment(Arguments arguments, String flag, String value) throws CommandFailure {
-        JsonObject attachment = JsonObject.empty();
+    private static TaskSpecView.Attachment parseAttachment(Arguments arguments, String flag, String value)
+            throws CommandFailure {
+        TaskSpecView.Attachment attachment = new TaskSpecView.Attachment(JsonObject.empty());
         List<String> aliases = new ArrayList<>();
         for (String field : CsvFields.of(value)) {
             String key = KeyValues.key(field).strip().toLowerCase(Locale.ROOT);
@@ -61,10 +65,10 @@ final class ObjectIds {
                 default -> throw arguments.invalid(flag, value, "invalid field key " + key);
             }
         }
-        if (attachment.text("Target").isEmpty()) {
+        if (attachment.target().isEmpty()) {
             throw arguments.invalid(flag, value, "network name/id is not specified");
         }
-        return aliases.isEmpty() ? attachment : attachment.put("Aliases", aliases);
+        return aliases.isEmpty() ? attachment : new TaskSpecView.Attachment(attachment.put("Aliases", aliases));
     }
 
     /// Selects the command name and JSON field names for secret references or config references.
@@ -113,15 +117,15 @@ final class ObjectIds {
         if (names.isEmpty()) {
             return references;
         }
-        List<JsonObject> found =
-                engine.list(RequestPath.of(Verb.LIST.of(kind.word)).filters(Map.of("name", names)));
+        List<SecretView> found = SecretView.listOf(
+                engine.list(RequestPath.of(Verb.LIST.of(kind.word)).filters(Map.of("name", names))));
         for (JsonObject reference : references) {
             String name = reference.text(kind.name);
-            JsonObject object = found.stream()
-                    .filter(candidate -> candidate.text("Spec.Name").equals(name))
+            SecretView object = found.stream()
+                    .filter(candidate -> candidate.spec().name().equals(name))
                     .findFirst()
                     .orElseThrow(() -> CommandFailure.because(kind.word + " not found: " + name));
-            reference.put(kind.id, object.text("ID"));
+            reference.put(kind.id, object.id());
         }
         return references;
     }

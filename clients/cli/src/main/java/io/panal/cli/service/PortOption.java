@@ -191,7 +191,7 @@ final class PortOption {
     }
 
     /// Converts JSON objects to the plain maps of a request body.
-    static List<Map<String, @Nullable Object>> json(List<JsonObject> ports) {
+    static List<Map<String, @Nullable Object>> json(List<? extends JsonObject> ports) {
         List<Map<String, @Nullable Object>> json = new ArrayList<>();
         for (JsonObject port : ports) {
             json.add(port.map());

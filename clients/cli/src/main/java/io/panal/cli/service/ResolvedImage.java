@@ -16,7 +16,7 @@ record ResolvedImage(String headers, List<String> warnings) {
     /// Pins the spec's image to a digest, unless `--no-resolve-image` is set. An image that cannot be found stays
     /// unpinned and yields a warning.
     static ResolvedImage of(Session session, SpecEditor spec, Arguments arguments) throws CommandFailure, IOException {
-        String image = RegistryImage.normalizeReference(spec.container().text("Image"));
+        String image = RegistryImage.normalizeReference(spec.container().image());
         spec.container().put("Image", image);
         String headers =
                 arguments.isOn("with-registry-auth") ? RegistryLogin.header(session.configuration(), image) : "";

@@ -3,6 +3,7 @@ package io.panal.cli.service;
 import io.panal.cli.table.Columns;
 import io.panal.client.json.JsonObject;
 import io.panal.client.text.Text;
+import io.panal.client.view.ScalingView;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Collections;
@@ -24,25 +25,23 @@ final class ScaleReport {
     /// Formats a service's scaling limits, load history and recent scaling steps.
     ///
     /// @param status the JSON of the leader's `ScaleStatus`
-    static String format(JsonObject status) {
-        String idle = status.isTrue("Stopped")
+    static String format(ScalingView status) {
+        String idle = status.isStopped()
                 ? "It is stopped, until `service scale` gives it a count above 0.\n"
                 : "It is asleep, and the next request to its route wakes it.\n";
-        var text = new StringBuilder(
-                "It scales from %d to %d tasks. ".formatted(status.number("Min"), status.number("Max")));
-        text.append(status.number("Count") == 0 ? idle : "Its load is %s.\n".formatted(status.text("Load")));
-        if (!status.text("History.Hold").isEmpty()) {
-            text.append("It does not scale down now: %s.\n".formatted(status.text("History.Hold")));
+        var text = new StringBuilder("It scales from %d to %d tasks. ".formatted(status.min(), status.max()));
+        text.append(status.count() == 0 ? idle : "Its load is %s.\n".formatted(status.load()));
+        if (!status.hold().isEmpty()) {
+            text.append("It does not scale down now: %s.\n".formatted(status.hold()));
         }
-        List<JsonObject> points = status.trees("History.Points");
+        List<JsonObject> points = status.points();
         if (points.size() > 1) {
             text.append("\nThe last %d min:\n".formatted(Math.ceilDiv(points.size(), POINTS_PER_MINUTE)))
-                    .append(formatSparkline(
-                            status.text("Measure").equals("cpu") ? "cores" : "requests", points, "Load"))
+                    .append(formatSparkline(status.measure().equals("cpu") ? "cores" : "requests", points, "Load"))
                     .append(formatSparkline("tasks", points, "Count"));
         }
-        List<JsonObject> steps = status.trees("Steps");
-        Instant now = Instant.parse(status.text("At"));
+        List<ScalingView.Step> steps = status.steps();
+        Instant now = Instant.parse(status.measuredAt());
         return text
                 + (steps.isEmpty()
                         ? ""
@@ -50,9 +49,9 @@ final class ScaleReport {
                                 + Columns.align(steps.reversed().stream()
                                         .map(step -> "%s\t%d\t%s\n"
                                                 .formatted(
-                                                        Text.formatAge(step.text("At"), now),
-                                                        step.number("Count"),
-                                                        step.text("Reason")))
+                                                        Text.formatAge(step.changedAt(), now),
+                                                        step.count(),
+                                                        step.reason()))
                                         .collect(Collectors.joining("", "STEP\tTASKS\tREASON\n", ""))));
     }
 

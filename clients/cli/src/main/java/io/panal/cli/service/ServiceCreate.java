@@ -11,7 +11,10 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.Convergence;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ContainerSpecView;
+import io.panal.client.view.ResultView;
 import io.panal.client.view.ServiceSpecView;
+import io.panal.client.view.TaskSpecView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,21 +38,21 @@ final class ServiceCreate implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         SpecEditor spec = buildSpec(arguments, session);
-        if (spec.container().has("Mounts")) {
+        if (spec.container().hasMounts()) {
             new DataGuard(session.engine(), List.of()).checkService(spec.tree()).require();
         }
         ResolvedImage response = ResolvedImage.of(session, spec, arguments);
-        JsonObject created = session.engine()
+        ResultView created = session.engine()
                 .post(RequestPath.of(Operation.SERVICE_CREATE), spec.tree().map(), response.headers());
         List<String> warnings = new ArrayList<>(response.warnings());
-        warnings.addAll(created.texts("Warnings"));
-        if (!created.text("Warning").isEmpty()) {
-            warnings.add(created.text("Warning"));
+        warnings.addAll(created.warnings());
+        if (!created.warning().isEmpty()) {
+            warnings.add(created.warning());
         }
         Updates.warn(session, warnings);
-        session.out().println(created.text("ID"));
+        session.out().println(created.id());
         if (!arguments.isOn("detach")) {
-            Convergence.await(session, created.text("ID"), arguments.isOn("quiet"));
+            Convergence.await(session, created.id(), arguments.isOn("quiet"));
         }
         return 0;
     }
@@ -82,7 +85,7 @@ final class ServiceCreate implements Subcommand.Action {
 
     private static void applyContainerOptions(Arguments arguments, Session session, SpecEditor spec)
             throws CommandFailure {
-        JsonObject container = spec.container();
+        ContainerSpecView container = spec.container();
         List<String> operands = arguments.operands();
         container.put("Image", operands.getFirst());
         SpecEditor.put(container, "Labels", KeyValues.map(arguments.all("container-label")));
@@ -110,7 +113,7 @@ final class ServiceCreate implements Subcommand.Action {
     }
 
     private static void applyPlacementOptions(Arguments arguments, SpecEditor spec) throws CommandFailure {
-        JsonObject placement = spec.placement();
+        TaskSpecView.Placement placement = spec.placement();
         SpecEditor.put(placement, "Constraints", arguments.all("constraint"));
         SpecEditor.putAll(placement, "Preferences", ListOptions.preferences(arguments, "placement-pref"));
         List<JsonObject> resources = ListOptions.genericResources(arguments.all("generic-resource"));

@@ -8,9 +8,10 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.format.Inspection;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.ServiceView;
+import io.panal.client.view.TaskSpecView;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -80,8 +81,8 @@ final class ServiceInspect implements Subcommand.Action {
         Map<String, String> networks = new HashMap<>();
         Inspection.Pretty pretty = object -> {
             var service = new ServiceView(object);
-            for (JsonObject network : service.networks()) {
-                String target = network.text("Target");
+            for (TaskSpecView.Attachment network : service.spec().networks()) {
+                String target = network.target();
                 RequestPath query =
                         RequestPath.of(Operation.NETWORK_INSPECT, target).with("scope", "swarm");
                 networks.put(target, session.engine().get(query).text("Name"));
@@ -97,8 +98,8 @@ final class ServiceInspect implements Subcommand.Action {
             RequestPath query =
                     RequestPath.of(Operation.SERVICE_INSPECT, reference).with("insertDefaults", true);
             ServiceView service = new ServiceView(session.engine().get(query));
-            sortFieldsLikeDocker(service.containerSpec());
-            sortFieldsLikeDocker(service.previousContainerSpec());
+            sortFieldsLikeDocker(service.spec().containerSpec());
+            sortFieldsLikeDocker(service.previousSpec().containerSpec());
             return service;
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
@@ -108,7 +109,7 @@ final class ServiceInspect implements Subcommand.Action {
         }
     }
 
-    private static void sortFieldsLikeDocker(JsonObject container) {
+    private static void sortFieldsLikeDocker(ContainerSpecView container) {
         var rest = new LinkedHashMap<>(container.map());
         container.map().clear();
         for (String name : CONTAINER_FIELD_ORDER) {

@@ -101,8 +101,9 @@ public final class ServiceLogs implements Subcommand.Action {
         try {
             ServiceView service = ServiceCommands.inspect(session.engine(), reference);
             String replicas = Long.toString(service.replicas());
-            int digits = service.hasReplicas() ? replicas.length() : 0;
-            return new Source(Operation.SERVICE_LOGS, service.hasTty(), digits);
+            int digits = service.spec().mode().hasReplicas() ? replicas.length() : 0;
+            return new Source(
+                    Operation.SERVICE_LOGS, service.spec().containerSpec().hasTty(), digits);
         } catch (RefusedException refused) {
             if (!refused.isNotFound()) {
                 throw refused;
@@ -111,7 +112,7 @@ public final class ServiceLogs implements Subcommand.Action {
         try {
             TaskView task = new TaskView(session.engine().get(Operation.TASK_INSPECT, reference));
             int digits = Long.toString(task.slot()).length();
-            return new Source(Operation.TASK_LOGS, task.hasTty(), digits);
+            return new Source(Operation.TASK_LOGS, task.spec().containerSpec().hasTty(), digits);
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 throw CommandFailure.because("no such task or service: " + reference);

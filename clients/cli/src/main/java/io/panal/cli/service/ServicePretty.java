@@ -6,9 +6,12 @@ import io.panal.api.text.Sizes;
 import io.panal.cli.template.FormatTemplates;
 import io.panal.client.json.JsonObject;
 import io.panal.client.text.Text;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.MountView;
 import io.panal.client.view.PortView;
+import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
+import io.panal.client.view.TaskSpecView;
 import io.panal.client.view.TaskView;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -201,22 +204,22 @@ final class ServicePretty {
     ///
     /// @param networks the network names by ID
     static String show(ServiceView service, Map<String, String> networks, Instant now) {
-        JsonObject task = service.taskTemplate();
-        JsonObject container = task.tree("ContainerSpec");
+        TaskSpecView task = service.spec().taskTemplate();
+        ContainerSpecView container = task.containerSpec();
         Map<String, @Nullable Object> values = new HashMap<>(service.map());
         values.put("IsGlobal", service.isGlobal());
         values.put("IsReplicated", service.isReplicated());
         values.put("Replicas", service.at("Spec.Mode.Replicated.Replicas"));
         values.put("Status", updateStatusFields(service, now));
-        values.put("Placement", task.tree("Placement").map());
+        values.put("Placement", task.placement().map());
         values.put("Preferences", preferences(task));
         values.put("Update", updateConfigFields(service, "Spec.UpdateConfig"));
         values.put("Rollback", updateConfigFields(service, "Spec.RollbackConfig"));
         values.put("Container", container.map());
-        values.put("HasInit", container.has("Init"));
+        values.put("HasInit", container.hasInit());
         values.put("Mounts", mounts(container));
-        values.put("LogDriver", task.has("LogDriver") ? task.at("LogDriver") : null);
-        values.put("HasResources", task.has("Resources"));
+        values.put("LogDriver", task.hasLogDriver() ? task.at("LogDriver") : null);
+        values.put("HasResources", task.hasResources());
         values.put("Reservations", resourceFields(new TaskView(task), "Resources.Reservations"));
         values.put("Limits", resourceFields(new TaskView(task), "Resources.Limits"));
         values.put("Networks", networks(task, networks));
@@ -228,18 +231,18 @@ final class ServicePretty {
 
     /// Returns the template fields for the service's latest rolling update; null if there was none.
     private static @Nullable Object updateStatusFields(ServiceView service, Instant now) {
-        JsonObject status = service.updateStatus();
-        if (status.text("State").isEmpty()) {
+        ServiceView.UpdateStatus status = service.updateStatus();
+        if (status.state().isEmpty()) {
             return null;
         }
-        boolean completed = status.text("State").equals("completed") && Text.isTimestampSet(status.text("CompletedAt"));
+        boolean completed = status.state().equals("completed") && Text.isTimestampSet(status.completedAt());
         Map<String, @Nullable Object> fields = new HashMap<>();
-        fields.put("State", status.text("State"));
+        fields.put("State", status.state());
         fields.put(
                 "Started",
-                Text.isTimestampSet(status.text("StartedAt")) ? Text.formatAge(status.text("StartedAt"), now) : "");
-        fields.put("Completed", completed ? Text.formatAge(status.text("CompletedAt"), now) : "");
-        fields.put("Message", status.text("Message"));
+                Text.isTimestampSet(status.startedAtText()) ? Text.formatAge(status.startedAtText(), now) : "");
+        fields.put("Completed", completed ? Text.formatAge(status.completedAt(), now) : "");
+        fields.put("Message", status.message());
         return fields;
     }
 
@@ -255,24 +258,24 @@ final class ServicePretty {
     }
 
     /// Formats a task template's placement preferences as `spread=LABEL`.
-    private static List<String> preferences(JsonObject task) {
+    private static List<String> preferences(TaskSpecView task) {
         List<String> preferences = new ArrayList<>();
-        for (JsonObject preference : task.trees("Placement.Preferences")) {
-            preferences.add("spread=" + preference.text("Spread.SpreadDescriptor"));
+        for (TaskSpecView.Preference preference : task.placement().preferences()) {
+            preferences.add("spread=" + preference.spreadOver());
         }
         return preferences;
     }
 
     /// Returns the template fields of the update or rollback config at a JSON path; null if absent.
     private static @Nullable Object updateConfigFields(ServiceView service, String path) {
-        JsonObject config = service.tree(path);
+        ServiceSpecView.UpdateConfig config = new ServiceSpecView.UpdateConfig(service.tree(path));
         if (config.map().isEmpty()) {
             return null;
         }
         Map<String, @Nullable Object> fields = new HashMap<>(config.map());
-        fields.put("Delay", duration(config.number("Delay")));
-        fields.put("Monitor", duration(config.number("Monitor")));
-        fields.put("MaxFailureRatio", config.decimal("MaxFailureRatio"));
+        fields.put("Delay", duration(config.delayNanos()));
+        fields.put("Monitor", duration(config.monitorNanos()));
+        fields.put("MaxFailureRatio", config.maxFailureRatio());
         return fields;
     }
 
@@ -282,9 +285,9 @@ final class ServicePretty {
     }
 
     /// Returns the template fields of each mount, with defaults for the source and the read-only flag.
-    private static List<Map<String, @Nullable Object>> mounts(JsonObject container) {
+    private static List<Map<String, @Nullable Object>> mounts(ContainerSpecView container) {
         List<Map<String, @Nullable Object>> mounts = new ArrayList<>();
-        for (MountView mount : MountView.listOf(container.trees("Mounts"))) {
+        for (MountView mount : container.mounts()) {
             Map<String, @Nullable Object> fields = new HashMap<>(mount.map());
             fields.put("Source", mount.source());
             fields.put("ReadOnly", mount.isReadOnly());
@@ -310,21 +313,21 @@ final class ServicePretty {
     /// Returns the names of a task template's networks.
     ///
     /// @param names the network names by ID
-    private static List<String> networks(JsonObject task, Map<String, String> names) {
+    private static List<String> networks(TaskSpecView task, Map<String, String> names) {
         List<String> networkNames = new ArrayList<>();
-        for (JsonObject network : task.trees("Networks")) {
-            networkNames.add(names.getOrDefault(network.text("Target"), network.text("Target")));
+        for (TaskSpecView.Attachment network : task.networks()) {
+            networkNames.add(names.getOrDefault(network.target(), network.target()));
         }
         return networkNames;
     }
 
     private static String endpointMode(ServiceView service) {
-        return service.endpointMode();
+        return service.spec().endpointSpecMode();
     }
 
     /// Returns the template fields of the container's health check; null if there is none.
-    private static @Nullable Object healthcheckFields(JsonObject container) {
-        JsonObject health = container.tree("Healthcheck");
+    private static @Nullable Object healthcheckFields(ContainerSpecView container) {
+        JsonObject health = container.healthcheck();
         if (health.map().isEmpty()) {
             return null;
         }

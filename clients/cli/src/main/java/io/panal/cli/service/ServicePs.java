@@ -99,7 +99,7 @@ final class ServicePs implements Subcommand.Action {
         List<String> nodes = filters.getOrDefault("node", List.of());
         if (nodes.contains("self")) {
             List<String> resolved = new ArrayList<>(nodes);
-            String id = session.engine().get(Operation.SYSTEM_INFO).text("Swarm.NodeID");
+            String id = session.engine().info().swarm().nodeId();
             resolved.replaceAll(node -> node.equals("self") ? id : node);
             filters.put("node", resolved);
         }

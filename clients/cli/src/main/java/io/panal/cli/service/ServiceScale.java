@@ -75,13 +75,13 @@ final class ServiceScale implements Subcommand.Action {
                             .formatted(Label.SCALE_MIN, replicas, reference));
         }
         if (service.isReplicated()) {
-            service.replicated().put("Replicas", replicas);
-        } else if (service.isReplicatedJob()) {
-            service.replicatedJob().put("TotalCompletions", replicas);
+            service.spec().replicated().put("Replicas", replicas);
+        } else if (service.spec().mode().isReplicatedJob()) {
+            service.spec().replicatedJob().put("TotalCompletions", replicas);
         } else {
             throw CommandFailure.because("scale can only be used with replicated or replicated-job mode");
         }
-        if (service.hasMounts()) {
+        if (service.spec().containerSpec().hasMounts()) {
             guard.checkService(service.spec()).require();
         }
         Updates.warn(session, Updates.send(session, Updates.requestFor(service), service, ""));

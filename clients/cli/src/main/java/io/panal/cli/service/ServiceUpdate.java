@@ -49,9 +49,9 @@ final class ServiceUpdate implements Subcommand.Action {
         if (rollback) {
             Updates.guard(session, arguments).checkRollback(service).require();
         } else {
-            boolean hadMounts = spec.container().has("Mounts");
+            boolean hadMounts = spec.container().hasMounts();
             new SpecUpdater(arguments, session, spec).apply();
-            if (hadMounts || spec.container().has("Mounts")) {
+            if (hadMounts || spec.container().hasMounts()) {
                 Updates.guard(session, arguments).checkService(spec.tree()).require();
             }
         }
@@ -63,7 +63,7 @@ final class ServiceUpdate implements Subcommand.Action {
             warnings.addAll(response.warnings());
         } else if (arguments.isOn("with-registry-auth")) {
             headers = RegistryLogin.header(
-                    session.configuration(), spec.container().text("Image"));
+                    session.configuration(), spec.container().image());
         }
         if (headers.isEmpty()) {
             query.with("registryAuthFrom", "spec");

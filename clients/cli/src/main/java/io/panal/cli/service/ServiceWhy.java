@@ -18,6 +18,7 @@ import io.panal.client.progress.ProgressState;
 import io.panal.client.progress.ServiceConditions;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.client.view.ScalingView;
 import io.panal.client.view.ServiceView;
 import io.panal.client.view.TaskView;
 import io.panal.client.view.VolumeView;
@@ -86,7 +87,8 @@ final class ServiceWhy implements Subcommand.Action {
                 .forEach(session.out()::println);
         ProblemList.describeForServices(Set.of(service.id()), engine, true).forEach(session.out()::println);
         if (service.labels().containsKey(Label.SCALE_MAX.key())) {
-            session.out().print(ScaleReport.format(engine.get(Operation.SERVICE_SCALING, service.id())));
+            session.out()
+                    .print(ScaleReport.format(new ScalingView(engine.get(Operation.SERVICE_SCALING, service.id()))));
         }
         return 0;
     }
@@ -129,9 +131,9 @@ final class ServiceWhy implements Subcommand.Action {
     private static String describeVolume(VolumeView volume, String service) {
         // A task that waits for the volume has already reported the volume's problem.
         boolean isAwaited = volume.tasks().stream()
-                .anyMatch(task -> task.text("Service").equals(service)
-                        && task.text("State").equals("pending")
-                        && !task.text("Error").isEmpty());
+                .anyMatch(task -> task.service().equals(service)
+                        && task.state().equals("pending")
+                        && !task.error().isEmpty());
         var line = new StringBuilder(
                 isAwaited || volume.problem().isEmpty()
                         ? "Volume %s is pinned to %s".formatted(volume.name(), volume.hostname())
@@ -142,10 +144,10 @@ final class ServiceWhy implements Subcommand.Action {
         if (volume.hasTransfer()) {
             line.append("; a %s to %s is under way (%s, %s copied)"
                     .formatted(
-                            volume.transferKind(),
-                            volume.transferHostname(),
-                            volume.transferPhase(),
-                            Sizes.decimal(volume.transferDoneBytes())));
+                            volume.transfer().kind(),
+                            volume.transfer().hostname(),
+                            volume.transfer().phase(),
+                            Sizes.decimal(volume.transfer().doneBytes())));
         }
         return line + ".";
     }

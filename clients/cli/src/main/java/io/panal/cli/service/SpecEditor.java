@@ -6,8 +6,9 @@ import io.panal.api.text.Sizes;
 import io.panal.cli.command.Arguments;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
-import io.panal.client.view.SecretView;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.ServiceSpecView;
+import io.panal.client.view.TaskSpecView;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
@@ -18,18 +19,18 @@ import java.util.Map;
 /// @param tree the spec in the Engine API's format
 record SpecEditor(ServiceSpecView tree) {
     /// Returns the spec's mutable `TaskTemplate`, created if missing.
-    JsonObject task() {
-        return tree.make("TaskTemplate");
+    TaskSpecView task() {
+        return new TaskSpecView(tree.make("TaskTemplate"));
     }
 
     /// Returns the spec's mutable `ContainerSpec`, created if missing.
-    JsonObject container() {
-        return tree.make("TaskTemplate.ContainerSpec");
+    ContainerSpecView container() {
+        return new ContainerSpecView(tree.make("TaskTemplate.ContainerSpec"));
     }
 
     /// Returns the spec's mutable `Placement`, created if missing.
-    JsonObject placement() {
-        return tree.make("TaskTemplate.Placement");
+    TaskSpecView.Placement placement() {
+        return new TaskSpecView.Placement(tree.make("TaskTemplate.Placement"));
     }
 
     /// Applies each shared option that appears on the command line, leaving other fields unchanged.
@@ -50,7 +51,7 @@ record SpecEditor(ServiceSpecView tree) {
 
     /// Applies options such as `--entrypoint`, `--user` and `--workdir` to the container spec.
     private void applyProcessOptions(Arguments arguments) throws CommandFailure {
-        JsonObject container = container();
+        ContainerSpecView container = container();
         copyStringOption(arguments, "hostname", container, "Hostname");
         copyStringOption(arguments, "workdir", container, "Dir");
         copyStringOption(arguments, "user", container, "User");
@@ -76,7 +77,7 @@ record SpecEditor(ServiceSpecView tree) {
     }
 
     private static JsonObject parseCredentialSpec(String value) throws CommandFailure {
-        ServiceSpecView spec = ServiceSpecView.none();
+        JsonObject spec = JsonObject.empty();
         int scheme = value.indexOf("://");
         String rest = scheme < 0 ? "" : value.substring(scheme + 3);
         return switch (scheme < 0 ? "" : value.substring(0, scheme)) {
@@ -124,7 +125,7 @@ record SpecEditor(ServiceSpecView tree) {
     /// Applies the `--restart-*`, `--update-*` and `--rollback-*` options to the spec.
     private void applyPolicyOptions(Arguments arguments) {
         if (hasAnyOption(arguments, "restart-condition", "restart-delay", "restart-max-attempts", "restart-window")) {
-            if (!task().has("RestartPolicy")) {
+            if (!task().hasRestartPolicy()) {
                 task().put(
                                 "RestartPolicy",
                                 JsonObject.empty()
@@ -164,7 +165,7 @@ record SpecEditor(ServiceSpecView tree) {
                             .put("MaxFailureRatio", 0L)
                             .put("Order", "stop-first"));
         }
-        SecretView config = new SecretView(tree.make(name));
+        JsonObject config = tree.make(name);
         if (arguments.has(prefix + "-parallelism")) {
             config.put("Parallelism", longOption(arguments, prefix + "-parallelism"));
         }
@@ -247,7 +248,7 @@ record SpecEditor(ServiceSpecView tree) {
     }
 
     /// Copies an option, if present, to the field `name` of a JSON object. False removes the field.
-    private static void copyBooleanOption(Arguments arguments, String flag, JsonObject holder, String name) {
+    private static void copyBooleanOption(Arguments arguments, String flag, ContainerSpecView holder, String name) {
         if (arguments.has(flag)) {
             put(holder, name, arguments.isOn(flag));
         }
@@ -279,7 +280,7 @@ record SpecEditor(ServiceSpecView tree) {
     }
 
     /// Sets a JSON field to a list of objects, or removes the field if the list is empty.
-    static void putAll(JsonObject holder, String name, List<JsonObject> trees) {
+    static void putAll(JsonObject holder, String name, List<? extends JsonObject> trees) {
         put(holder, name, PortOption.json(trees));
     }
 

@@ -5,7 +5,11 @@ import io.panal.cli.command.Session;
 import io.panal.client.deploy.VolumeRenewals;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ContainerSpecView;
+import io.panal.client.view.MountView;
 import io.panal.client.view.PortView;
+import io.panal.client.view.ServiceSpecView;
+import io.panal.client.view.TaskSpecView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -56,7 +60,7 @@ final class SpecUpdater {
             VolumeRenewals.request(spec.tree(), session.now());
         }
         if (arguments.isOn("force")) {
-            spec.task().put("ForceUpdate", spec.task().number("ForceUpdate") + 1);
+            spec.task().put("ForceUpdate", spec.task().forceUpdate() + 1);
         }
     }
 
@@ -88,7 +92,7 @@ final class SpecUpdater {
             return;
         }
         Map<String, String> byKey = new LinkedHashMap<>();
-        for (String pair : spec.container().texts("Env")) {
+        for (String pair : spec.container().env()) {
             byKey.put(KeyValues.key(pair), pair);
         }
         arguments.all("env-rm").forEach(byKey::remove);
@@ -99,21 +103,21 @@ final class SpecUpdater {
     }
 
     private void updateReplicaCounts() throws CommandFailure {
-        JsonObject mode = spec.tree().mode();
+        ServiceSpecView.Mode mode = spec.tree().mode();
         if (arguments.has("replicas")) {
-            if (mode.has("Replicated")) {
-                mode.tree("Replicated").put("Replicas", Long.parseLong(arguments.text("replicas")));
-            } else if (mode.has("ReplicatedJob")) {
-                mode.tree("ReplicatedJob").put("TotalCompletions", Long.parseLong(arguments.text("replicas")));
+            if (mode.isReplicated()) {
+                mode.replicated().put("Replicas", Long.parseLong(arguments.text("replicas")));
+            } else if (mode.isReplicatedJob()) {
+                mode.replicatedJob().put("TotalCompletions", Long.parseLong(arguments.text("replicas")));
             } else {
                 throw CommandFailure.because("replicas can only be used with replicated or replicated-job mode");
             }
         }
         if (arguments.has("max-concurrent")) {
-            if (!mode.has("ReplicatedJob")) {
+            if (!mode.isReplicatedJob()) {
                 throw CommandFailure.because("max-concurrent can only be used with replicated-job mode");
             }
-            mode.tree("ReplicatedJob").put("MaxConcurrent", Long.parseLong(arguments.text("max-concurrent")));
+            mode.replicatedJob().put("MaxConcurrent", Long.parseLong(arguments.text("max-concurrent")));
         }
     }
 
@@ -121,26 +125,25 @@ final class SpecUpdater {
         if (!hasAddOrRemove("mount")) {
             return;
         }
-        Map<String, JsonObject> byTarget = new LinkedHashMap<>();
-        for (JsonObject mount : new MountOption(arguments, "mount-add").parseAll()) {
-            if (byTarget.put(mount.text("Target"), mount) != null) {
+        Map<String, MountView> byTarget = new LinkedHashMap<>();
+        for (MountView mount : MountView.listOf(new MountOption(arguments, "mount-add").parseAll())) {
+            if (byTarget.put(mount.target(), mount) != null) {
                 throw CommandFailure.because("duplicate mount target");
             }
         }
-        for (JsonObject mount : spec.container().trees("Mounts")) {
-            byTarget.putIfAbsent(mount.text("Target"), mount);
+        for (MountView mount : spec.container().mounts()) {
+            byTarget.putIfAbsent(mount.target(), mount);
         }
         arguments.all("mount-rm").forEach(byTarget::remove);
-        List<JsonObject> mounts = new ArrayList<>(byTarget.values());
-        mounts.sort(Comparator.comparing((JsonObject mount) -> mount.text("Source"))
-                .thenComparing(mount -> mount.text("Target")));
+        List<MountView> mounts = new ArrayList<>(byTarget.values());
+        mounts.sort(Comparator.comparing((MountView mount) -> mount.source()).thenComparing(mount -> mount.target()));
         SpecEditor.putAll(spec.container(), "Mounts", mounts);
     }
 
     private void updatePlacement() throws CommandFailure {
-        JsonObject placement = spec.placement();
+        TaskSpecView.Placement placement = spec.placement();
         if (hasAddOrRemove("constraint")) {
-            List<String> constraints = new ArrayList<>(placement.texts("Constraints"));
+            List<String> constraints = new ArrayList<>(placement.constraints());
             constraints.addAll(arguments.all("constraint-add"));
             constraints.removeAll(arguments.all("constraint-rm"));
             constraints.sort(Comparator.naturalOrder());
@@ -148,18 +151,20 @@ final class SpecUpdater {
         }
         if (hasAddOrRemove("placement-pref")) {
             Set<JsonObject> removed = new HashSet<>(ListOptions.preferences(arguments, "placement-pref-rm"));
-            List<JsonObject> preferences = new ArrayList<>(placement.trees("Preferences"));
+            List<JsonObject> preferences = new ArrayList<>(placement.preferences());
             preferences.removeIf(removed::contains);
             preferences.addAll(ListOptions.preferences(arguments, "placement-pref-add"));
             SpecEditor.putAll(placement, "Preferences", preferences);
         }
         if (hasAddOrRemove("generic-resource")) {
             JsonObject reservations = spec.task().make("Resources.Reservations");
-            List<JsonObject> resources = new ArrayList<>(reservations.trees("GenericResources"));
+            List<TaskSpecView.GenericResource> resources =
+                    new ArrayList<>(spec.task().genericResources());
             List<String> removed = arguments.all("generic-resource-rm");
-            resources.removeIf(resource -> removed.contains(resource.text("DiscreteResourceSpec.Kind"))
-                    || removed.contains(resource.text("NamedResourceSpec.Kind")));
-            resources.addAll(ListOptions.genericResources(arguments.all("generic-resource-add")));
+            resources.removeIf(
+                    resource -> removed.contains(resource.countedKind()) || removed.contains(resource.namedKind()));
+            resources.addAll(TaskSpecView.GenericResource.listOf(
+                    ListOptions.genericResources(arguments.all("generic-resource-add"))));
             SpecEditor.putAll(reservations, "GenericResources", resources);
         }
     }
@@ -174,7 +179,7 @@ final class SpecUpdater {
         }
         updateStringSet("group", spec.container(), "Groups");
         if (hasAddOrRemove("host")) {
-            Set<String> hosts = new TreeSet<>(spec.container().texts("Hosts"));
+            Set<String> hosts = new TreeSet<>(spec.container().hosts());
             List<String> removed = arguments.all("host-rm");
             hosts.removeIf(line -> isRemoved(line, removed));
             hosts.addAll(ListOptions.hosts(arguments, "host-add"));
@@ -205,12 +210,12 @@ final class SpecUpdater {
         if (!arguments.has("cap-add") && !arguments.has("cap-drop")) {
             return;
         }
-        JsonObject container = spec.container();
+        ContainerSpecView container = spec.container();
         Set<String> added = ListOptions.capabilities(arguments.all("cap-add"));
         Set<String> dropped = ListOptions.capabilities(arguments.all("cap-drop"));
         dropped.removeAll(added);
-        TreeSet<String> had = new TreeSet<>(container.texts("CapabilityAdd"));
-        TreeSet<String> lacked = new TreeSet<>(container.texts("CapabilityDrop"));
+        TreeSet<String> had = new TreeSet<>(container.capabilityAdd());
+        TreeSet<String> lacked = new TreeSet<>(container.capabilityDrop());
         if (added.remove("RESET")) {
             had.clear();
         }
@@ -237,8 +242,8 @@ final class SpecUpdater {
             return;
         }
         Map<String, JsonObject> byName = new TreeMap<>();
-        for (JsonObject limit : spec.container().trees("Ulimits")) {
-            byName.put(limit.text("Name"), limit);
+        for (ContainerSpecView.Ulimit limit : spec.container().ulimits()) {
+            byName.put(limit.name(), limit);
         }
         arguments.all("ulimit-rm").forEach(byName::remove);
         for (JsonObject limit : ListOptions.ulimits(arguments, "ulimit-add")) {
@@ -270,13 +275,13 @@ final class SpecUpdater {
         for (String network : arguments.all("network-rm")) {
             removed.add(ObjectIds.networkId(session.engine(), network));
         }
-        List<JsonObject> networks = new ArrayList<>(spec.task().trees("Networks"));
-        networks.removeIf(network -> removed.contains(network.text("Target")));
-        for (JsonObject added : ObjectIds.networks(arguments, "network-add", session.engine())) {
-            networks.removeIf(network -> network.text("Target").equals(added.text("Target")));
+        List<TaskSpecView.Attachment> networks = new ArrayList<>(spec.task().networks());
+        networks.removeIf(network -> removed.contains(network.target()));
+        for (TaskSpecView.Attachment added : ObjectIds.networks(arguments, "network-add", session.engine())) {
+            networks.removeIf(network -> network.target().equals(added.target()));
             networks.add(added);
         }
-        networks.sort(Comparator.comparing(network -> network.text("Target")));
+        networks.sort(Comparator.comparing(network -> network.target()));
         SpecEditor.putAll(spec.task(), "Networks", networks);
     }
 
@@ -288,17 +293,17 @@ final class SpecUpdater {
         Map<Long, List<JsonObject>> removed = new PortOption(arguments, "publish-rm")
                 .parseAll().stream().collect(Collectors.groupingBy(port -> port.number("TargetPort")));
         Map<String, JsonObject> byIdentity = new LinkedHashMap<>();
-        for (JsonObject port : endpoint.trees("Ports")) {
+        for (PortView port : PortView.listOf(endpoint.trees("Ports"))) {
             boolean isRemoved = false;
-            for (JsonObject other : removed.getOrDefault(port.number("TargetPort"), List.of())) {
-                isRemoved |= PortOption.matchesRemoval(new PortView(port), new PortView(other));
+            for (PortView other : PortView.listOf(removed.getOrDefault(port.targetPort(), List.of()))) {
+                isRemoved |= PortOption.matchesRemoval(port, other);
             }
             if (!isRemoved) {
-                byIdentity.put(PortOption.identity(new PortView(port)), port);
+                byIdentity.put(PortOption.identity(port), port);
             }
         }
-        for (JsonObject port : new PortOption(arguments, "publish-add").parseAll()) {
-            byIdentity.putIfAbsent(PortOption.identity(new PortView(port)), port);
+        for (PortView port : PortView.listOf(new PortOption(arguments, "publish-add").parseAll())) {
+            byIdentity.putIfAbsent(PortOption.identity(port), port);
         }
         SpecEditor.putAll(endpoint, "Ports", List.copyOf(new TreeMap<>(byIdentity).values()));
     }

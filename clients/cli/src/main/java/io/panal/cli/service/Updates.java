@@ -27,7 +27,7 @@ final class Updates {
     /// Posts a service's changed spec, and returns the daemon's warnings.
     static List<String> send(Session session, RequestPath query, ServiceView service, String headers)
             throws CommandFailure, IOException {
-        return session.engine().post(query, service.spec().map(), headers).texts("Warnings");
+        return session.engine().post(query, service.spec().map(), headers).warnings();
     }
 
     /// Flushes stdout, then prints each warning to stderr.

@@ -11,6 +11,8 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ImageView;
+import io.panal.client.view.ProgressView;
 import io.panal.compose.stack.ImageBuild;
 import java.io.IOException;
 import java.io.InputStream;
@@ -128,17 +130,17 @@ record BuildRequest(ImageBuild build, List<Map.Entry<String, String>> parameters
         boolean needsWholeContext = false;
         try (Json.Sequence lines = Json.sequence(response)) {
             for (Object line = lines.next(); line != null; line = lines.next()) {
-                JsonObject message = JsonObject.of(line);
-                needsWholeContext |= message.isTrue("aux.NeedsWholeContext");
-                if (message.has("error") && !needsWholeContext) {
-                    throw new IOException(message.text("error"));
+                ProgressView message = new ProgressView(JsonObject.of(line));
+                needsWholeContext |= message.needsWholeContext();
+                if (message.hasError() && !needsWholeContext) {
+                    throw new IOException(message.error());
                 }
-                if (message.has("aux.HiddenByVolume")) {
-                    warnOfHiddenFiles(message.text("aux.HiddenByVolume"));
-                } else if (message.has("aux")) {
-                    result = message.tree("aux");
+                if (message.hasHiddenByVolume()) {
+                    warnOfHiddenFiles(message.hiddenByVolume());
+                } else if (message.hasResult()) {
+                    result = message.result();
                 }
-                session.out().print(message.text("stream"));
+                session.out().print(message.stream());
                 session.out().flush();
             }
         }
@@ -159,22 +161,20 @@ record BuildRequest(ImageBuild build, List<Map.Entry<String, String>> parameters
         }
         Optional<String> name = Optional.of(result.text("Name")).filter(text -> !text.isEmpty());
         return new Result(
-                new RegistryImage(result.text("Digest"), List.of(platformOf(result)), name),
+                new RegistryImage(result.text("Digest"), List.of(platformOf(new ImageView(result))), name),
                 name.orElse(result.text("ID")));
     }
 
-    private static JsonObject platformOf(JsonObject image) {
-        return JsonObject.empty()
-                .put("architecture", image.text("Architecture"))
-                .put("os", image.text("Os"));
+    private static JsonObject platformOf(ImageView image) {
+        return JsonObject.empty().put("architecture", image.architecture()).put("os", image.os());
     }
 
     /// Returns the digest and platform of an image on the daemon. Avoids `/distribution`, because a registry may
     /// have an untrusted image under the same name.
     private static RegistryImage inspectLocalImage(EngineClient engine, String name) throws IOException {
-        JsonObject image =
-                engine.get(RequestPath.of(Operation.IMAGE_INSPECT, name).with("manifests", true));
-        String digest = image.text("Descriptor.digest");
+        ImageView image = new ImageView(
+                engine.get(RequestPath.of(Operation.IMAGE_INSPECT, name).with("manifests", true)));
+        String digest = image.digest();
         if (digest.isEmpty()) {
             throw new IOException("the daemon does not tell its digest: use Panal's, with API 1.48 or later");
         }

@@ -13,8 +13,8 @@ import io.panal.client.deploy.ImagePinning;
 import io.panal.client.deploy.PreviewSpecs;
 import io.panal.client.deploy.PreviewStack;
 import io.panal.client.deploy.TargetStack;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.UserView;
 import io.panal.compose.reading.Projects;
 import io.panal.compose.reading.Request;
 import io.panal.compose.stack.StackPlan;
@@ -71,7 +71,7 @@ final class PreviewDeploy {
                     "%s is an environment, and a preview is deleted at its expiry: choose another name"
                             .formatted(name.suffix()));
         }
-        JsonObject rights = session.engine().get(Operation.SYSTEM_WHOAMI).tree("Rights");
+        UserView.Rights rights = new UserView(session.engine().get(Operation.SYSTEM_WHOAMI)).rights();
         Optional<String> source = from.isEmpty()
                 ? Optional.empty()
                 : findReadable(StackFile.readName(plain.withVariant(from), session), rights, session);
@@ -100,10 +100,10 @@ final class PreviewDeploy {
     }
 
     /// Returns a stack if the user may copy from it, and warns otherwise.
-    private static Optional<String> findReadable(String stack, JsonObject rights, Session session) {
-        if (rights.isTrue("Admin")
-                || StackPatterns.matches(rights.texts("Deploy"), stack)
-                || StackPatterns.matches(rights.texts("Grants.Sources"), stack)) {
+    private static Optional<String> findReadable(String stack, UserView.Rights rights, Session session) {
+        if (rights.isAdmin()
+                || StackPatterns.matches(rights.deploy(), stack)
+                || StackPatterns.matches(rights.sources(), stack)) {
             return Optional.of(stack);
         }
         session.err()
@@ -114,15 +114,12 @@ final class PreviewDeploy {
     }
 
     /// Returns `--domain`, or the domain of the user's first wildcard, or of the swarm's; empty if there is none.
-    private static String chooseDomain(Arguments arguments, JsonObject rights, Session session)
+    private static String chooseDomain(Arguments arguments, UserView.Rights rights, Session session)
             throws CommandFailure, IOException {
-        String ofSwarm = session.engine()
-                .get(Operation.SWARM_INSPECT)
-                .strings("Spec.Labels")
-                .getOrDefault(Label.HTTPS_WILDCARDS.key(), "");
+        String ofSwarm = session.engine().swarm().labels().getOrDefault(Label.HTTPS_WILDCARDS.key(), "");
         return arguments.text(
                 "domain",
-                Stream.concat(rights.texts("Grants.Names").stream(), ValueType.split(ofSwarm).stream())
+                Stream.concat(rights.names().stream(), ValueType.split(ofSwarm).stream())
                         .filter(name -> name.startsWith("*."))
                         .map(name -> name.substring(2))
                         .findFirst()

@@ -51,7 +51,7 @@ final class StackLogs implements Subcommand.Action {
         List<InputStream> streams = new ArrayList<>();
         long replicas = 1;
         for (ServiceView service : services) {
-            if (service.hasTty()) {
+            if (service.spec().containerSpec().hasTty()) {
                 session.err()
                         .println(service.name() + " writes to a terminal: `panal service logs --raw " + service.name()
                                 + "` shows it");

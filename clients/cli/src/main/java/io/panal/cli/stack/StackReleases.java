@@ -1,13 +1,11 @@
 package io.panal.cli.stack;
 
-import io.panal.api.request.Operation;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.project.StackNames;
 import io.panal.cli.table.ListKind;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
 import io.panal.client.view.ReleaseView;
@@ -71,8 +69,7 @@ final class StackReleases implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String stack = StackNames.resolve(arguments, session);
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        for (ReleaseView release : ReleaseView.listOf(
-                session.engine().get(Operation.STACK_RELEASES, stack).trees("Releases"))) {
+        for (ReleaseView release : session.engine().releases(stack).releases()) {
             long target = release.returnsTo();
             Map<String, @Nullable Object> row = new HashMap<>();
             row.put("Release", Long.toString(release.releaseNumber()));
@@ -94,10 +91,10 @@ final class StackReleases implements Subcommand.Action {
     }
 
     /// Adds a release's commit, subject and message to its row. Uncommitted changes get the mark `dirty`.
-    private static void putSource(JsonObject source, boolean isWhole, Map<String, @Nullable Object> row) {
-        String commit = isWhole ? source.text("Commit") : "%.7s".formatted(source.text("Commit"));
+    private static void putSource(ReleaseView.Source source, boolean isWhole, Map<String, @Nullable Object> row) {
+        String commit = isWhole ? source.commit() : "%.7s".formatted(source.commit());
         String mark = commit.isEmpty() ? "dirty" : "-dirty";
-        row.put("Commit", source.isTrue("Dirty") ? commit + mark : commit);
+        row.put("Commit", source.isDirty() ? commit + mark : commit);
         for (String field : List.of("Subject", "Message")) {
             row.put(field, isWhole ? source.text(field) : Text.truncate(source.text(field), TEXT_LENGTH_MAX));
         }

@@ -177,7 +177,7 @@ record ThisHost(Optional<EngineClient> engine, String directory, Set<String> sto
     /// Returns the result that the connected daemon's node sees the same files as this client. The result also
     /// lists the swarm's other nodes.
     private static Sharing sharingWithDaemonNode(EngineClient engine) throws IOException {
-        String nodeId = engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID");
+        String nodeId = engine.info().swarm().nodeId();
         List<Node> nodes = new ArrayList<>(SwarmNodes.list(engine));
         Node node = nodes.stream()
                 .filter(candidate -> candidate.id().value().equals(nodeId))

@@ -32,7 +32,7 @@ final class JoinTokenCommand implements Subcommand.Action {
             throw CommandFailure.because("unknown role " + role);
         }
         boolean quiet = arguments.isOn("quiet");
-        SwarmView swarm = new SwarmView(session.engine().get(Operation.SWARM_INSPECT));
+        SwarmView swarm = session.engine().swarm();
         if (arguments.isOn("rotate")) {
             boolean manager = role.equals("manager");
             SwarmOptions.send(
@@ -42,12 +42,12 @@ final class JoinTokenCommand implements Subcommand.Action {
             if (!quiet) {
                 session.out().print("Successfully rotated " + role + " join token.\n\n");
             }
-            swarm = new SwarmView(session.engine().get(Operation.SWARM_INSPECT));
+            swarm = session.engine().swarm();
         }
         if (quiet) {
             session.out().println(swarm.text("JoinTokens." + Text.capitalize(role)));
         } else {
-            printCommand(session, session.engine().get(Operation.SYSTEM_INFO).text("Swarm.NodeID"), role);
+            printCommand(session, session.engine().info().swarm().nodeId(), role);
         }
         return 0;
     }
@@ -57,7 +57,7 @@ final class JoinTokenCommand implements Subcommand.Action {
     /// @param node the ID of the manager whose address the command uses
     static void printCommand(Session session, String node, String role) throws CommandFailure, IOException {
         NodeView manager = new NodeView(session.engine().get(Operation.NODE_INSPECT, node));
-        SwarmView swarm = new SwarmView(session.engine().get(Operation.SWARM_INSPECT));
+        SwarmView swarm = session.engine().swarm();
         if (manager.hasManagerStatus()) {
             session.out()
                     .print("To add a " + role

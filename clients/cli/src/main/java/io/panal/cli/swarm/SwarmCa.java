@@ -13,6 +13,7 @@ import io.panal.client.progress.ProgressPoller;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.view.NodeView;
 import io.panal.client.view.SwarmView;
+import io.panal.client.view.TlsInfoView;
 import java.io.IOException;
 import java.util.List;
 
@@ -43,7 +44,7 @@ final class SwarmCa implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        SwarmView swarm = new SwarmView(session.engine().get(Operation.SWARM_INSPECT));
+        SwarmView swarm = session.engine().swarm();
         if (!arguments.isOn("rotate")) {
             for (String option : List.of("ca-cert", "ca-key", "cert-expiry", "external-ca")) {
                 if (arguments.has(option)) {
@@ -61,13 +62,13 @@ final class SwarmCa implements Subcommand.Action {
         }
         awaitRotation(session, arguments.isOn("quiet"));
         if (!arguments.isOn("quiet")) {
-            printRootCertificate(session, new SwarmView(session.engine().get(Operation.SWARM_INSPECT)));
+            printRootCertificate(session, session.engine().swarm());
         }
         return 0;
     }
 
     private static void printRootCertificate(Session session, SwarmView swarm) throws CommandFailure {
-        String root = swarm.trustRoot();
+        String root = swarm.tlsInfo().trustRoot();
         if (root.isEmpty()) {
             throw CommandFailure.because("No CA information available");
         }
@@ -75,7 +76,7 @@ final class SwarmCa implements Subcommand.Action {
     }
 
     /// Validates the options of `swarm ca --rotate`, and changes the swarm spec to trigger a root CA rotation.
-    private static void applyRotationOptions(Arguments arguments, JsonObject spec) throws CommandFailure {
+    private static void applyRotationOptions(Arguments arguments, SwarmView.Spec spec) throws CommandFailure {
         if (arguments.has("ca-key") && !arguments.has("ca-cert")) {
             throw CommandFailure.because("the --ca-key flag requires that a --ca-cert flag and/or --external-ca flag "
                     + "be provided as well");
@@ -108,7 +109,7 @@ final class SwarmCa implements Subcommand.Action {
         ProgressPoller.pollUntil(
                 session,
                 () -> {
-                    SwarmView swarm = new SwarmView(engine.get(Operation.SWARM_INSPECT));
+                    SwarmView swarm = engine.swarm();
                     if (done[0]) {
                         return true;
                     }
@@ -121,16 +122,16 @@ final class SwarmCa implements Subcommand.Action {
     /// Updates the progress bars of a CA rotation, and returns whether all nodes have the new certificate and
     /// trust root.
     private static boolean showRotationProgress(ProgressDisplay display, SwarmView swarm, List<NodeView> nodes) {
-        JsonObject expected = swarm.tlsInfo();
-        display.updateLine(ROOT_DIGEST_LABEL, "sha256:" + Hashes.hex(expected.text("TrustRoot")));
+        TlsInfoView expected = swarm.tlsInfo();
+        display.updateLine(ROOT_DIGEST_LABEL, "sha256:" + Hashes.hex(expected.trustRoot()));
         int certificates = 0;
         int roots = 0;
         for (NodeView node : nodes) {
-            JsonObject held = node.tlsInfo();
-            boolean issued = held.text("CertIssuerPublicKey").equals(expected.text("CertIssuerPublicKey"))
-                    && held.text("CertIssuerSubject").equals(expected.text("CertIssuerSubject"));
+            TlsInfoView held = node.tlsInfo();
+            boolean issued = held.issuerPublicKey().equals(expected.issuerPublicKey())
+                    && held.issuerSubject().equals(expected.issuerSubject());
             certificates += issued ? 1 : 0;
-            roots += held.text("TrustRoot").equals(expected.text("TrustRoot")) ? 1 : 0;
+            roots += held.trustRoot().equals(expected.trustRoot()) ? 1 : 0;
         }
         boolean issuedAll = certificates == nodes.size() && !swarm.isRootRotationInProgress();
         display.updateBar(TLS_PROGRESS_LABEL, "", certificates, nodes.size(), "nodes");

@@ -75,8 +75,7 @@ final class SwarmInit implements Subcommand.Action {
                 .println("To add a manager to this swarm, run 'panal swarm join-token manager' "
                         + "and follow the instructions.");
         if (arguments.isOn("autolock")) {
-            UnlockKey.print(
-                    session, session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey"));
+            UnlockKey.print(session, session.engine().unlockKey());
         }
         return 0;
     }

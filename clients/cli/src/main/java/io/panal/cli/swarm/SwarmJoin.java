@@ -42,7 +42,7 @@ final class SwarmJoin implements Subcommand.Action {
                 .put("JoinToken", readToken(arguments, session))
                 .put("Availability", SwarmOptions.availability(arguments));
         session.engine().post(Operation.SWARM_JOIN, request.map());
-        boolean manager = session.engine().get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable");
+        boolean manager = session.engine().info().swarm().isManager();
         session.out().println("This node joined a swarm as a " + (manager ? "manager." : "worker."));
         return 0;
     }

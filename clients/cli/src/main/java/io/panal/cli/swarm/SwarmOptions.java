@@ -96,7 +96,8 @@ final class SwarmOptions {
     private static List<Map<String, @Nullable Object>> parseExternalCas(Arguments arguments) throws CommandFailure {
         List<Map<String, @Nullable Object>> all = new ArrayList<>();
         for (String value : arguments.all("external-ca")) {
-            JsonObject externalCa = JsonObject.empty().put("Protocol", "").put("URL", "");
+            SwarmView.ExternalCa externalCa = new SwarmView.ExternalCa(
+                    JsonObject.empty().put("Protocol", "").put("URL", ""));
             for (String field : value.split(",", -1)) {
                 int equals = field.indexOf('=');
                 if (equals < 0) {
@@ -106,10 +107,10 @@ final class SwarmOptions {
                 applyExternalCaField(
                         arguments, value, externalCa, field.substring(0, equals), field.substring(equals + 1));
             }
-            if (externalCa.text("Protocol").isEmpty()) {
+            if (externalCa.protocol().isEmpty()) {
                 throw arguments.invalid("external-ca", value, "the external-ca option needs a protocol= parameter");
             }
-            if (externalCa.text("URL").isEmpty()) {
+            if (externalCa.url().isEmpty()) {
                 throw arguments.invalid("external-ca", value, "the external-ca option needs a url= parameter");
             }
             all.add(externalCa.map());
@@ -121,7 +122,8 @@ final class SwarmOptions {
     ///
     /// @param whole the complete option value, for error messages
     private static void applyExternalCaField(
-            Arguments arguments, String whole, JsonObject externalCa, String key, String value) throws CommandFailure {
+            Arguments arguments, String whole, SwarmView.ExternalCa externalCa, String key, String value)
+            throws CommandFailure {
         switch (key.toLowerCase(Locale.ROOT)) {
             case "protocol" -> {
                 if (!value.equalsIgnoreCase("cfssl")) {

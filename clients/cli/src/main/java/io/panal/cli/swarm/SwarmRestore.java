@@ -9,6 +9,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.format.SnapshotRows;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.SnapshotView;
 import java.io.IOException;
 
 /// Implements `swarm restore`, which recreates a lost swarm from a backup. The repository's settings come from a
@@ -43,7 +44,8 @@ final class SwarmRestore implements Subcommand.Action {
                 .put("DataPathAddr", arguments.text("data-path-addr"))
                 .put("Force", arguments.isOn("force"));
         if (arguments.isOn("list")) {
-            return SnapshotRows.print(session.engine().post(Operation.SWARM_SNAPSHOTS, request.map()), session);
+            return SnapshotRows.print(
+                    new SnapshotView.Listing(session.engine().post(Operation.SWARM_SNAPSHOTS, request.map())), session);
         }
         JsonObject restored = session.engine().post(Operation.SWARM_RESTORE, request.map());
         session.out().print("""
@@ -51,15 +53,15 @@ final class SwarmRestore implements Subcommand.Action {
 
                 Nodes return by themselves if this one has the address of a former manager. If they are lost,
                 join new ones ('panal swarm join-token worker'), and then run 'panal swarm recover'.
-                """.formatted(restored.text("ID"), SnapshotRows.time(restored), restored.text("NodeID")));
+                """.formatted(
+                        restored.text("ID"), SnapshotRows.time(new SnapshotView(restored)), restored.text("NodeID")));
         for (String image : restored.texts("MissingImages")) {
             session.out().flush();
             session.err()
                     .println("Warning: the repository has no readable snapshot of the image %s: build or load it again."
                             .formatted(image));
         }
-        UnlockKey.print(
-                session, session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey"));
+        UnlockKey.print(session, session.engine().unlockKey());
         return 0;
     }
 }

@@ -8,6 +8,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.StandardStreams;
+import io.panal.client.view.InfoView;
 import java.io.IOException;
 
 /// Implements `swarm unlock`, which prompts for the unlock key and unlocks an autolocked manager.
@@ -23,13 +24,13 @@ final class SwarmUnlock implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        JsonObject info = session.engine().get(Operation.SYSTEM_INFO);
-        switch (info.text("Swarm.LocalNodeState")) {
+        InfoView info = session.engine().info();
+        switch (info.swarm().localNodeState()) {
             case "inactive" -> throw CommandFailure.because("Error: This node is not part of a swarm");
             case "locked" -> {}
             default -> {
                 // A worker may keep a locked log from its time as a manager.
-                if (info.isTrue("Swarm.ControlAvailable")) {
+                if (info.swarm().isManager()) {
                     throw CommandFailure.because("Error: swarm is not locked");
                 }
             }

@@ -1,7 +1,6 @@
 package io.panal.cli.swarm;
 
 import io.panal.api.model.Label;
-import io.panal.api.request.Operation;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Flag;
@@ -45,8 +44,8 @@ final class SwarmUpdate implements Subcommand.Action {
             session.out().print(Help.of(USAGE, StandardStreams.width() - 1));
             return 0;
         }
-        SwarmView swarm = new SwarmView(session.engine().get(Operation.SWARM_INSPECT));
-        boolean wasLocked = swarm.isAutolocked();
+        SwarmView swarm = session.engine().swarm();
+        boolean wasLocked = swarm.spec().isAutolocked();
         SwarmOptions.apply(arguments, swarm.spec());
         if (arguments.has("allow")) {
             swarm.spec().make("Labels").put(Label.ALLOW.key(), String.join(",", arguments.all("allow")));
@@ -64,9 +63,8 @@ final class SwarmUpdate implements Subcommand.Action {
         }
         SwarmOptions.send(session.engine(), swarm, SwarmOptions.Rotation.NOTHING);
         session.out().println("Swarm updated.");
-        if (!wasLocked && swarm.isAutolocked()) {
-            UnlockKey.print(
-                    session, session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey"));
+        if (!wasLocked && swarm.spec().isAutolocked()) {
+            UnlockKey.print(session, session.engine().unlockKey());
         }
         return 0;
     }

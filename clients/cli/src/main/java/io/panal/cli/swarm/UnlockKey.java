@@ -1,6 +1,5 @@
 package io.panal.cli.swarm;
 
-import io.panal.api.request.Operation;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
@@ -27,8 +26,8 @@ final class UnlockKey implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         boolean quiet = arguments.isOn("quiet");
         if (arguments.isOn("rotate")) {
-            SwarmView swarm = new SwarmView(session.engine().get(Operation.SWARM_INSPECT));
-            if (!swarm.isAutolocked()) {
+            SwarmView swarm = session.engine().swarm();
+            if (!swarm.spec().isAutolocked()) {
                 throw CommandFailure.because("cannot rotate because autolock is not turned on");
             }
             SwarmOptions.send(session.engine(), swarm, SwarmOptions.Rotation.UNLOCK_KEY);
@@ -51,7 +50,7 @@ final class UnlockKey implements Subcommand.Action {
     /// Fetches the swarm's autolock key from the daemon; an empty string if none is set.
     private static String fetch(Session session) throws CommandFailure, IOException {
         try {
-            return session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey");
+            return session.engine().unlockKey();
         } catch (IOException refused) {
             throw CommandFailure.because("could not fetch unlock key: " + refused.getMessage());
         }

@@ -3,6 +3,7 @@ package io.panal.cli.system;
 import io.panal.api.text.Durations;
 import io.panal.api.text.Sizes;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.InfoView;
 import io.panal.client.view.SwarmView;
 import java.util.List;
 import java.util.TreeSet;
@@ -14,12 +15,12 @@ final class DaemonInfo {
     private DaemonInfo() {}
 
     /// Formats the daemon's `/info` response as the server section of `panal info`.
-    static void append(Lines out, JsonObject info) {
-        out.add(" Containers:", info.number("Containers"));
-        out.add("  Running:", info.number("ContainersRunning"));
-        out.add("  Paused:", info.number("ContainersPaused"));
-        out.add("  Stopped:", info.number("ContainersStopped"));
-        out.add(" Images:", info.number("Images"));
+    static void append(Lines out, InfoView info) {
+        out.add(" Containers:", info.containers());
+        out.add("  Running:", info.containersRunning());
+        out.add("  Paused:", info.containersPaused());
+        out.add("  Stopped:", info.containersStopped());
+        out.add(" Images:", info.images());
         out.addIfPresent(" Server Version:", info, "ServerVersion");
         out.addIfPresent(" Storage Driver:", info, "Driver");
         appendPairs(out, info, "DriverStatus", "  ");
@@ -27,20 +28,20 @@ final class DaemonInfo {
         out.addIfPresent(" Cgroup Driver:", info, "CgroupDriver");
         out.addIfPresent(" Cgroup Version:", info, "CgroupVersion");
         out.add(" Plugins:");
-        out.add("  Volume:", String.join(" ", info.texts("Plugins.Volume")));
-        out.add("  Network:", String.join(" ", info.texts("Plugins.Network")));
-        if (info.has("Plugins.Authorization")) {
-            out.add("  Authorization:", String.join(" ", info.texts("Plugins.Authorization")));
+        out.add("  Volume:", String.join(" ", info.volumePlugins()));
+        out.add("  Network:", String.join(" ", info.networkPlugins()));
+        if (info.hasAuthorizationPlugins()) {
+            out.add("  Authorization:", String.join(" ", info.authorizationPlugins()));
         }
-        out.add("  Log:", String.join(" ", info.texts("Plugins.Log")));
-        appendSwarm(out, info.tree("Swarm"));
+        out.add("  Log:", String.join(" ", info.logPlugins()));
+        appendSwarm(out, info.swarm());
         appendRuntimes(out, info);
         appendHost(out, info);
         appendRegistries(out, info);
     }
 
     /// Appends a `name: value` line for each two-element array in the list at a JSON path.
-    private static void appendPairs(Lines out, JsonObject info, String path, String indentation) {
+    private static void appendPairs(Lines out, InfoView info, String path, String indentation) {
         if (info.at(path) instanceof List<?> pairs) {
             for (Object pair : pairs) {
                 if (pair instanceof List<?> two && two.size() == 2) {
@@ -51,22 +52,22 @@ final class DaemonInfo {
     }
 
     /// Appends this node's swarm membership to the output of `panal info`.
-    private static void appendSwarm(Lines out, JsonObject swarm) {
-        String state = swarm.text("LocalNodeState");
+    private static void appendSwarm(Lines out, InfoView.Membership swarm) {
+        String state = swarm.localNodeState();
         out.add(" Swarm:", state);
         if (state.isEmpty() || state.equals("inactive") || state.equals("locked")) {
             return;
         }
-        out.add("  NodeID:", swarm.text("NodeID"));
+        out.add("  NodeID:", swarm.nodeId());
         out.addIfPresent("  Error:", swarm, "Error");
-        boolean manager = swarm.isTrue("ControlAvailable");
+        boolean manager = swarm.isManager();
         out.add("  Is Manager:", manager);
-        if (manager && swarm.has("Cluster") && swarm.text("Error").isEmpty() && !state.equals("error")) {
-            appendCluster(out, swarm, new SwarmView(swarm.tree("Cluster")));
+        if (manager && swarm.hasCluster() && swarm.error().isEmpty() && !state.equals("error")) {
+            appendCluster(out, swarm, swarm.cluster());
         }
-        out.add("  Node Address:", swarm.text("NodeAddr"));
+        out.add("  Node Address:", swarm.nodeAddr());
         var addresses = new TreeSet<String>();
-        for (JsonObject peer : swarm.trees("RemoteManagers")) {
+        for (JsonObject peer : swarm.remoteManagers()) {
             addresses.add(peer.text("Addr"));
         }
         if (!addresses.isEmpty()) {
@@ -78,11 +79,11 @@ final class DaemonInfo {
     }
 
     /// Appends the swarm-wide settings that only a manager reports, such as Raft and CA settings.
-    private static void appendCluster(Lines out, JsonObject swarm, SwarmView cluster) {
-        JsonObject spec = cluster.spec();
+    private static void appendCluster(Lines out, InfoView.Membership swarm, SwarmView cluster) {
+        SwarmView.Spec spec = cluster.spec();
         out.add("  ClusterID:", cluster.id());
-        out.add("  Managers:", swarm.number("Managers"));
-        out.add("  Nodes:", swarm.number("Nodes"));
+        out.add("  Managers:", swarm.managers());
+        out.add("  Nodes:", swarm.nodes());
         if (cluster.hasDefaultAddrPool()) {
             out.add("  Default Address Pool:", String.join("  ", cluster.defaultAddrPool()) + "  ");
             out.add("  SubnetSize:", cluster.subnetSize());
@@ -91,24 +92,24 @@ final class DaemonInfo {
             out.add("  Data Path Port:", cluster.dataPathPort());
         }
         out.add("  Orchestration:");
-        out.add("   Task History Retention Limit:", spec.number("Orchestration.TaskHistoryRetentionLimit"));
+        out.add("   Task History Retention Limit:", spec.taskHistoryRetentionLimit());
         out.add("  Raft:");
-        out.add("   Snapshot Interval:", spec.number("Raft.SnapshotInterval"));
+        out.add("   Snapshot Interval:", spec.snapshotInterval());
         out.addIfPresent("   Number of Old Snapshots to Retain:", spec, "Raft.KeepOldSnapshots");
-        out.add("   Heartbeat Tick:", spec.number("Raft.HeartbeatTick"));
-        out.add("   Election Tick:", spec.number("Raft.ElectionTick"));
+        out.add("   Heartbeat Tick:", spec.heartbeatTick());
+        out.add("   Election Tick:", spec.electionTick());
         out.add("  Dispatcher:");
-        out.add("   Heartbeat Period:", formatDuration(spec.number("Dispatcher.HeartbeatPeriod")));
+        out.add("   Heartbeat Period:", formatDuration(spec.heartbeatPeriodNanos()));
         out.add("  CA Configuration:");
-        out.add("   Expiry Duration:", formatDuration(spec.number("CAConfig.NodeCertExpiry")));
-        out.add("   Force Rotate:", spec.number("CAConfig.ForceRotate"));
-        if (!spec.trees("CAConfig.ExternalCAs").isEmpty()) {
+        out.add("   Expiry Duration:", formatDuration(spec.certificateExpiryNanos()));
+        out.add("   Force Rotate:", spec.forceRotate());
+        if (!spec.externalCas().isEmpty()) {
             out.add("   External CAs:");
         }
-        for (JsonObject external : spec.trees("CAConfig.ExternalCAs")) {
-            out.add("     " + external.text("Protocol") + ": " + external.text("URL"));
+        for (SwarmView.ExternalCa external : spec.externalCas()) {
+            out.add("     " + external.protocol() + ": " + external.url());
         }
-        out.add("  Autolock Managers:", spec.isTrue("EncryptionConfig.AutoLockManagers"));
+        out.add("  Autolock Managers:", spec.isAutolocked());
         out.add("  Root Rotation In Progress:", cluster.isRootRotationInProgress());
     }
 
@@ -116,18 +117,18 @@ final class DaemonInfo {
         return Durations.human(nanoseconds / NANOS_PER_SECOND);
     }
 
-    private static void appendRuntimes(Lines out, JsonObject info) {
-        if (info.has("Runtimes")) {
-            out.add(" Runtimes:", String.join(" ", info.tree("Runtimes").map().keySet()));
-            out.add(" Default Runtime:", info.text("DefaultRuntime"));
+    private static void appendRuntimes(Lines out, InfoView info) {
+        if (info.hasRuntimes()) {
+            out.add(" Runtimes:", String.join(" ", info.runtimes().map().keySet()));
+            out.add(" Default Runtime:", info.defaultRuntime());
         }
-        out.add(" Init Binary:", info.text("InitBinary"));
+        out.add(" Init Binary:", info.initBinary());
         appendComponentVersion(out, info, "containerd", "ContainerdCommit");
         appendComponentVersion(out, info, "runc", "RuncCommit");
         appendComponentVersion(out, info, "init", "InitCommit");
-        if (info.has("SecurityOptions") && !info.texts("SecurityOptions").isEmpty()) {
+        if (info.hasSecurityOptions() && !info.securityOptions().isEmpty()) {
             out.add(" Security Options:");
-            for (String option : info.texts("SecurityOptions")) {
+            for (String option : info.securityOptions()) {
                 appendSecurityOption(out, option);
             }
         }
@@ -136,7 +137,7 @@ final class DaemonInfo {
     /// Appends the version line of a component such as runc.
     ///
     /// @param path the component's field in `info`
-    private static void appendComponentVersion(Lines out, JsonObject info, String name, String path) {
+    private static void appendComponentVersion(Lines out, InfoView info, String name, String path) {
         out.add(" " + name + " version:", info.text(path + ".ID"));
     }
 
@@ -155,38 +156,38 @@ final class DaemonInfo {
     }
 
     /// Appends the host's kernel, hardware, proxy settings and labels to the output of `panal info`.
-    private static void appendHost(Lines out, JsonObject info) {
+    private static void appendHost(Lines out, InfoView info) {
         out.addIfPresent(" Kernel Version:", info, "KernelVersion");
         out.addIfPresent(" Operating System:", info, "OperatingSystem");
         out.addIfPresent(" OSType:", info, "OSType");
         out.addIfPresent(" Architecture:", info, "Architecture");
-        out.add(" CPUs:", info.number("NCPU"));
-        out.add(" Total Memory:", Sizes.binary(info.number("MemTotal")));
+        out.add(" CPUs:", info.cpus());
+        out.add(" Total Memory:", Sizes.binary(info.memoryBytes()));
         out.addIfPresent(" Name:", info, "Name");
         out.addIfPresent(" ID:", info, "ID");
-        out.add(" Docker Root Dir:", info.text("DockerRootDir"));
-        out.add(" Debug Mode:", info.isTrue("Debug"));
+        out.add(" Docker Root Dir:", info.dockerRootDir());
+        out.add(" Debug Mode:", info.isDebug());
         out.addIfPresent(" HTTP Proxy:", info, "HttpProxy");
         out.addIfPresent(" HTTPS Proxy:", info, "HttpsProxy");
         out.addIfPresent(" No Proxy:", info, "NoProxy");
-        if (!info.texts("Labels").isEmpty()) {
+        if (!info.labels().isEmpty()) {
             out.add(" Labels:");
-            for (String label : info.texts("Labels")) {
+            for (String label : info.labels()) {
                 out.add("  " + label);
             }
         }
     }
 
-    private static void appendRegistries(Lines out, JsonObject info) {
-        out.add(" Experimental:", info.isTrue("ExperimentalBuild"));
-        JsonObject configuration = info.tree("RegistryConfig");
+    private static void appendRegistries(Lines out, InfoView info) {
+        out.add(" Experimental:", info.isExperimentalBuild());
+        JsonObject configuration = info.registryConfig();
         var insecure = new TreeSet<String>();
         for (var index : configuration.tree("IndexConfigs").map().entrySet()) {
             if (!JsonObject.of(index.getValue()).isTrue("Secure")) {
                 insecure.add(index.getKey());
             }
         }
-        if (info.has("RegistryConfig")) {
+        if (info.hasRegistryConfig()) {
             out.add(" Insecure Registries:");
             for (String registry : insecure) {
                 out.add("  " + registry);
@@ -201,7 +202,7 @@ final class DaemonInfo {
                 out.add("  " + mirror);
             }
         }
-        out.add(" Live Restore Enabled:", info.isTrue("LiveRestoreEnabled"));
+        out.add(" Live Restore Enabled:", info.isLiveRestoreEnabled());
         out.add("");
     }
 }

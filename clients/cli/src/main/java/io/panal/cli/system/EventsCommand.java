@@ -11,8 +11,8 @@ import io.panal.cli.table.Columns;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.DecisionView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class EventsCommand {
 
     /// Prints the leader's recorded decisions, such as rollbacks and failovers, as a table or as JSON lines.
     private static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        List<JsonObject> events = fetch(arguments, session);
+        List<DecisionView> events = fetch(arguments, session);
         if (arguments.isOn("json")) {
             events.forEach(event -> session.out().println(Json.compact(event.map())));
         } else {
@@ -60,7 +60,7 @@ public final class EventsCommand {
     }
 
     /// Fetches the leader's recorded decisions, filtered by stack, `--since` and `--until`.
-    private static List<JsonObject> fetch(Arguments arguments, Session session) throws CommandFailure, IOException {
+    private static List<DecisionView> fetch(Arguments arguments, Session session) throws CommandFailure, IOException {
         RequestPath path = RequestPath.of(Operation.DECISION_LIST);
         for (String stack : arguments.operands()) {
             path = path.with("stack", stack);
@@ -69,7 +69,7 @@ public final class EventsCommand {
             path = arguments.has(bound) ? path.with(bound, Timestamps.toEpochSeconds(arguments.text(bound))) : path;
         }
         try {
-            return session.engine().list(path);
+            return DecisionView.listOf(session.engine().list(path));
         } catch (RefusedException refused) {
             if (refused.isNotFound() && arguments.operands().isEmpty()) {
                 throw CommandFailure.because(
@@ -79,24 +79,24 @@ public final class EventsCommand {
         }
     }
 
-    private static String formatRow(JsonObject event) {
-        String error = event.text("Error");
+    private static String formatRow(DecisionView event) {
+        String error = event.error();
         return Stream.of(
                         formatTime(event, "Time"),
-                        event.text("Object.Type") + "/" + event.text("Object.Name"),
-                        event.text("Action"),
+                        event.objectType() + "/" + event.objectName(),
+                        event.action(),
                         formatDetails(event),
-                        event.text("Reason") + (error.isEmpty() ? "" : " (" + error + ")"))
+                        event.reason() + (error.isEmpty() ? "" : " (" + error + ")"))
                 .map(Printable::line)
                 .collect(Collectors.joining("\t", "", "\n"));
     }
 
     /// Formats an event's details as `key=value`, adding the count and first time of a repeated event.
-    private static String formatDetails(JsonObject event) {
+    private static String formatDetails(DecisionView event) {
         List<String> details = new ArrayList<>();
-        event.tree("Details").map().forEach((key, detail) -> details.add(key + "=" + detail));
-        if (event.number("Count") > 1) {
-            details.add("count=" + event.number("Count"));
+        event.details().map().forEach((key, detail) -> details.add(key + "=" + detail));
+        if (event.count() > 1) {
+            details.add("count=" + event.count());
         }
         if (!formatTime(event, "FirstTime").equals(formatTime(event, "Time"))) {
             details.add("since=" + formatTime(event, "FirstTime"));
@@ -105,7 +105,7 @@ public final class EventsCommand {
     }
 
     /// Returns a timestamp field of an event without fractional seconds.
-    private static String formatTime(JsonObject event, String field) {
+    private static String formatTime(DecisionView event, String field) {
         return event.text(field).replaceFirst("\\.[0-9]+", "");
     }
 }

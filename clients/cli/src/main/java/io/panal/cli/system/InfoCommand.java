@@ -1,6 +1,5 @@
 package io.panal.cli.system;
 
-import io.panal.api.request.Operation;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
@@ -9,6 +8,7 @@ import io.panal.cli.template.FormatTemplates;
 import io.panal.client.engine.UnreachableException;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.InfoView;
 import java.io.IOException;
 import java.util.List;
 
@@ -31,10 +31,10 @@ public final class InfoCommand implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        JsonObject info = JsonObject.empty();
+        InfoView info = new InfoView(JsonObject.empty());
         String unreachable = "";
         try {
-            info = session.engine().get(Operation.SYSTEM_INFO);
+            info = session.engine().info();
         } catch (UnreachableException noDaemon) {
             unreachable = String.valueOf(noDaemon.getMessage());
         }
@@ -44,7 +44,7 @@ public final class InfoCommand implements Subcommand.Action {
         } else {
             info.put(
                     "ClientInfo", ClientInfo.of("", session).put("Debug", false).put("Plugins", List.of()));
-            info.tree("ClientInfo").map().remove("ApiVersion");
+            info.clientInfo().map().remove("ApiVersion");
             String template = format.equals("json") ? "{{json .}}" : format;
             session.out().print(FormatTemplates.parse(template).render(info.map()) + "\n");
         }
@@ -56,15 +56,15 @@ public final class InfoCommand implements Subcommand.Action {
     }
 
     /// Prints the warnings of the daemon's `/info` response to stderr.
-    private static void warn(JsonObject info, Session session) {
+    private static void warn(InfoView info, Session session) {
         session.out().flush();
-        for (String warning : info.texts("Warnings")) {
+        for (String warning : info.warnings()) {
             session.err().println(warning);
         }
     }
 
     /// Formats the default output of `panal info`. A non-empty `connectionError` replaces the server section.
-    private static String formatInfo(JsonObject info, JsonObject client, String connectionError) {
+    private static String formatInfo(InfoView info, JsonObject client, String connectionError) {
         var lines = new Lines();
 
         lines.add("Client:");

@@ -9,7 +9,7 @@ import io.panal.cli.command.TaskNames;
 import io.panal.cli.project.StackNames;
 import io.panal.client.engine.DockerContexts;
 import io.panal.client.session.CommandFailure;
-import io.panal.client.view.ReleaseView;
+import io.panal.client.view.ReleasesView;
 import io.panal.client.view.ServiceView;
 import io.panal.compose.stack.StackPlan;
 import java.io.IOException;
@@ -90,14 +90,13 @@ final class OperandCompletions {
                             .distinct()
                             .toList();
                 case "RELEASE" ->
-                    ReleaseView.listOf(session.engine()
+                    new ReleasesView(session.engine()
                                     .get(
                                             Operation.STACK_RELEASES,
-                                            StackNames.resolve(operands, Optional.empty(), session))
-                                    .trees("Releases"))
-                            .stream()
-                            .map(release -> Long.toString(release.releaseNumber()))
-                            .toList();
+                                            StackNames.resolve(operands, Optional.empty(), session)))
+                            .releases().stream()
+                                    .map(release -> Long.toString(release.releaseNumber()))
+                                    .toList();
                 default -> List.of();
             };
         } catch (IOException | CommandFailure _) {

@@ -13,11 +13,11 @@ import io.panal.client.engine.EngineDuplex;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.progress.FrameReader;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.ExitAction;
 import io.panal.client.session.StandardStreams;
+import io.panal.client.view.ResultView;
 import io.panal.client.view.TaskView;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.ProcessSignals;
@@ -87,13 +87,13 @@ public final class RunCommand {
         }
         session.engine().connectEarly();
         ServiceTarget target = ServiceTarget.find(arguments.operand(0), arguments, session);
-        JsonObject created = session.engine()
+        ResultView created = session.engine()
                 .post(RequestPath.of(Operation.SERVICE_RUN, target.service().id()), toRequest(arguments, session));
-        created.texts("Warnings").forEach(warning -> session.err().println("Warning: " + warning));
-        var command = new RunCommand(arguments, session, created.text("ID"));
+        created.warnings().forEach(warning -> session.err().println("Warning: " + warning));
+        var command = new RunCommand(arguments, session, created.id());
         if (isDetached) {
             command.awaitStart();
-            session.out().println(created.text("Name"));
+            session.out().println(created.name());
             return 0;
         }
         DaemonAddress daemon = session.endpoint();

@@ -67,12 +67,12 @@ record ServiceTarget(ServiceView service) {
                 .stream()
                 .filter(task -> task.hasState(TaskState.RUNNING) && (slot == 0 || task.slot() == slot))
                 .min(Comparator.comparing(
-                                (TaskView task) -> !task.text("DesiredState").equals(TaskState.RUNNING.word()))
+                                (TaskView task) -> !task.desiredStateWord().equals(TaskState.RUNNING.word()))
                         .thenComparingLong(TaskView::slot))
                 .map(task -> "%s.%s.%s"
                         .formatted(
                                 service.name(),
-                                service.spec().mode().has("Global") ? task.nodeId() : task.slot(),
+                                service.spec().mode().isGlobal() ? task.nodeId() : task.slot(),
                                 task.id()))
                 .orElseThrow(() -> new IOException("service %1$s has no running task%2$s: see `panal service ps %1$s`"
                         .formatted(service.name(), slot == 0 ? "" : " in slot " + slot)));

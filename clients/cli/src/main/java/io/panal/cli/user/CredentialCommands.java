@@ -10,8 +10,8 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.ListKind;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.CredentialView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,28 +80,28 @@ final class CredentialCommands {
 
     /// Makes a link, and prints only the link to stdout.
     static void printLink(String name, Duration lifetime, Session session) throws CommandFailure, IOException {
-        JsonObject link = session.engine()
-                .post(RequestPath.of(Operation.USER_LINK, name).with("expires", lifetime.toSeconds()), null);
-        session.out().println(link.text("Url"));
+        CredentialView link = new CredentialView(session.engine()
+                .post(RequestPath.of(Operation.USER_LINK, name).with("expires", lifetime.toSeconds()), null));
+        session.out().println(link.url());
         if (session.out().checkError()) {
             throw CommandFailure.because("the link could not be written: run `panal user link %s`".formatted(name));
         }
         session.err()
                 .printf(
                         "This link signs in once as %s, until %s. Keep it secret.%n",
-                        name, formatTime(link.text("ExpiresAt")));
+                        name, formatTime(link.expiresAt()));
     }
 
     private static int list(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        for (JsonObject credential :
-                session.engine().list(RequestPath.of(Operation.USER_CREDENTIALS, arguments.operand(0)))) {
+        for (CredentialView credential : CredentialView.listOf(
+                session.engine().list(RequestPath.of(Operation.USER_CREDENTIALS, arguments.operand(0))))) {
             rows.add(new HashMap<>(Map.of(
-                    "ID", credential.text("Id"),
-                    "Type", credential.text("Type"),
-                    "Name", Printable.line(credential.text("Name"), 100),
-                    "Created", formatTime(credential.text("CreatedAt")),
-                    "Expires", formatTime(credential.text("ExpiresAt")))));
+                    "ID", credential.id(),
+                    "Type", credential.type(),
+                    "Name", Printable.line(credential.name(), 100),
+                    "Created", formatTime(credential.createdAt()),
+                    "Expires", formatTime(credential.expiresAt()))));
         }
         session.out().print(LISTING.render(arguments.isOn("quiet") ? "{{.ID}}" : arguments.text("format"), rows));
         return 0;
@@ -118,9 +118,10 @@ final class CredentialCommands {
                                 arguments
                                         .operands()
                                         .subList(1, arguments.operands().size())));
-        for (JsonObject credential : session.engine().post(path, null).trees("Revoked")) {
-            session.out().println(credential.text("Type") + " " + credential.text("Id"));
-            if (credential.text("Type").equals("key-file")) {
+        for (CredentialView credential :
+                CredentialView.listOf(session.engine().post(path, null).trees("Revoked"))) {
+            session.out().println(credential.type() + " " + credential.id());
+            if (credential.type().equals("key-file")) {
                 session.err().printf("`panal user update %s --new-key` makes a new key file.%n", name);
             }
         }

@@ -16,6 +16,7 @@ import io.panal.client.engine.DockerContexts;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.UserView;
 import io.panal.kernel.crypto.Certificates;
 import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
@@ -109,7 +110,9 @@ public final class UserCommands {
                         CommandUsage.TABLE_FORMAT,
                         CommandUsage.Arity.NONE),
                 (arguments, session) -> print(
-                        List.of(session.engine().get(Operation.SYSTEM_WHOAMI)), arguments.text("format"), session));
+                        List.of(new UserView(session.engine().get(Operation.SYSTEM_WHOAMI))),
+                        arguments.text("format"),
+                        session));
     }
 
     /// Returns the sorted option definitions of `user update` or `user add`.
@@ -174,7 +177,7 @@ public final class UserCommands {
                                         CommandUsage.TABLE_FORMAT + "-q, --quiet   Only display names\n",
                                         CommandUsage.Arity.NONE),
                                 (arguments, session) -> print(
-                                        session.engine().list(Operation.USER_LIST),
+                                        UserView.listOf(session.engine().list(Operation.USER_LIST)),
                                         arguments.isOn("quiet") ? "{{.Name}}" : arguments.text("format"),
                                         session));
                     case "rm", "remove" ->
@@ -201,7 +204,7 @@ public final class UserCommands {
         if (arguments.isOn("build") && !arguments.isOn("admin") && !arguments.has("deploy")) {
             throw CommandFailure.because("a user builds only for stacks that the user deploys: add --deploy STACK");
         }
-        JsonObject user = JsonObject.empty();
+        UserView user = new UserView(JsonObject.empty());
         applyRightOptions(arguments, user.make("Rights").put("Tasks", (long) DEFAULT_TASK_QUOTA));
         RequestPath path = RequestPath.of(Operation.USER_CREATE, arguments.operand(0));
         if (arguments.isOn("link")) {
@@ -213,7 +216,7 @@ public final class UserCommands {
     }
 
     /// Creates a user without a key, and prints a sign-in link. Creates nothing if no dashboard is served.
-    private static void storeWithLink(Arguments arguments, Session session, JsonObject user, RequestPath path)
+    private static void storeWithLink(Arguments arguments, Session session, UserView user, RequestPath path)
             throws CommandFailure, IOException {
         if (arguments.has("cert") || arguments.has("address")) {
             throw CommandFailure.because("--link makes no key and no file: leave out --cert and --address");
@@ -245,21 +248,21 @@ public final class UserCommands {
     /// Implements `user update`: changes a user's permissions, quotas, key or key expiry.
     private static int update(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
-        JsonObject user = session.engine().get(Operation.USER_INSPECT, name);
-        RequestPath path = RequestPath.of(Operation.USER_UPDATE, name).with("version", user.number("Version.Index"));
+        UserView user = new UserView(session.engine().get(Operation.USER_INSPECT, name));
+        RequestPath path = RequestPath.of(Operation.USER_UPDATE, name).with("version", user.version());
         user.map().keySet().retainAll(List.of("Rights", "Key"));
         for (Right right : RIGHTS) {
             List<String> kept =
-                    new ArrayList<>(right.parentObject(user.tree("Rights")).texts(right.field()));
+                    new ArrayList<>(right.parentObject(user.rights()).texts(right.field()));
             for (String gone : commaSeparatedValues(arguments, right.flag() + "-rm")) {
                 if (!kept.remove(gone)) {
                     throw CommandFailure.because(
                             "user %s has no %s in --%s: see `panal user ls`".formatted(name, gone, right.flag()));
                 }
             }
-            right.parentObject(user.tree("Rights")).put(right.field(), kept);
+            right.parentObject(user.rights()).put(right.field(), kept);
         }
-        applyRightOptions(arguments, user.tree("Rights"));
+        applyRightOptions(arguments, user.rights());
         if (arguments.isOn("new-key") || arguments.has("cert")) {
             storeWithNewKey(arguments, session, user, path);
             return 0;
@@ -268,7 +271,7 @@ public final class UserCommands {
             throw CommandFailure.because("the address is in the user's file: add --new-key");
         }
         if (arguments.has("expires")) {
-            user.tree("Key").put("ExpiresAt", expiry(arguments, session).toString());
+            user.key().put("ExpiresAt", expiry(arguments, session).toString());
         }
         store(session, path, user);
         session.out().println(name);
@@ -276,8 +279,8 @@ public final class UserCommands {
     }
 
     /// Creates or updates a user through the Engine API, and prints the leader's warnings.
-    private static void store(Session session, RequestPath path, JsonObject user) throws CommandFailure, IOException {
-        for (String warning : session.engine().post(path, user.map()).texts("Warnings")) {
+    private static void store(Session session, RequestPath path, UserView user) throws CommandFailure, IOException {
+        for (String warning : session.engine().post(path, user.map()).warnings()) {
             session.err().println("Warning: " + warning);
         }
     }
@@ -335,7 +338,7 @@ public final class UserCommands {
 
     /// Saves a user with a new client key, or with `--cert`, and writes the archive for `panal context import` to
     /// stdout.
-    private static void storeWithNewKey(Arguments arguments, Session session, JsonObject user, RequestPath path)
+    private static void storeWithNewKey(Arguments arguments, Session session, UserView user, RequestPath path)
             throws CommandFailure, IOException {
         String name = arguments.operand(0);
         if (session.isTerminal()) {
@@ -381,22 +384,21 @@ public final class UserCommands {
     }
 
     /// Prints users with permissions and key expiry, in the `--format` layout. Returns exit code 0.
-    private static int print(List<JsonObject> users, String format, Session session) throws CommandFailure {
+    private static int print(List<UserView> users, String format, Session session) throws CommandFailure {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        for (JsonObject user : users) {
-            JsonObject rights = user.tree("Rights");
-            String end = user.text("Key.ExpiresAt");
-            boolean isLimited =
-                    !rights.isTrue("Admin") && !rights.texts("Deploy").isEmpty();
+        for (UserView user : users) {
+            UserView.Rights rights = user.rights();
+            String end = user.keyExpiresAt();
+            boolean isLimited = !rights.isAdmin() && !rights.deploy().isEmpty();
             rows.add(new HashMap<>(Map.of(
                     "Name",
-                    user.text("Name"),
+                    user.name(),
                     "Roles",
-                    rights.isTrue("Admin") ? "admin" : formatRights(ROLES, rights),
+                    rights.isAdmin() ? "admin" : formatRights(ROLES, rights),
                     "Grants",
                     isLimited ? (formatRights(GRANTS, rights) + formatQuotas(rights)).strip() : "",
                     "Key",
-                    "%.12s".formatted(user.text("Key.Fingerprint")),
+                    "%.12s".formatted(user.keyFingerprint()),
                     "Expires",
                     end.isEmpty() || Instant.parse(end).isAfter(session.now()) ? end : "expired")));
         }
@@ -421,22 +423,22 @@ public final class UserCommands {
     }
 
     /// Formats rights as [#parseRights] reads them.
-    public static String describeRights(JsonObject rights) {
-        return rights.isTrue("Admin")
+    public static String describeRights(UserView.Rights rights) {
+        return rights.isAdmin()
                 ? "admin"
-                : formatRights(RIGHTS, rights) + (rights.texts("Deploy").isEmpty() ? "" : formatQuotas(rights));
+                : formatRights(RIGHTS, rights) + (rights.deploy().isEmpty() ? "" : formatQuotas(rights));
     }
 
-    private static String formatQuotas(JsonObject rights) {
-        BigDecimal cpus = BigDecimal.valueOf(rights.number("NanoCPUs"), 9).stripTrailingZeros();
-        long memoryBytes = rights.number("MemoryBytes");
-        return " max-tasks=" + rights.number("Tasks")
+    private static String formatQuotas(UserView.Rights rights) {
+        BigDecimal cpus = BigDecimal.valueOf(rights.nanoCpus(), 9).stripTrailingZeros();
+        long memoryBytes = rights.memoryBytes();
+        return " max-tasks=" + rights.tasks()
                 + (cpus.signum() == 0 ? "" : " max-cpus=" + cpus.toPlainString())
                 + (memoryBytes == 0 ? "" : " max-memory=" + Sizes.binary(memoryBytes));
     }
 
     /// Formats a user's non-empty permissions among `lists`, such as `deploy=shop,blog`.
-    private static String formatRights(List<Right> lists, JsonObject rights) {
+    private static String formatRights(List<Right> lists, UserView.Rights rights) {
         return lists.stream()
                 .filter(right ->
                         !right.parentObject(rights).texts(right.field()).isEmpty())

@@ -13,6 +13,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.view.ServiceView;
+import io.panal.client.view.SnapshotView;
 import io.panal.client.view.VolumeView;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -125,14 +126,16 @@ public final class StackBackups {
                                                 .map(other -> other.getKey() + "=" + other.getValue())
                                                 .collect(Collectors.joining(","))),
                         null);
-        Set<String> ids = new HashSet<>(Set.of(VolumeRestore.announce(first.getKey(), begun, session)));
+        Set<String> ids =
+                new HashSet<>(Set.of(VolumeRestore.announce(first.getKey(), new SnapshotView.Restore(begun), session)));
         for (JsonObject other : begun.trees("Others")) {
-            ids.add(VolumeRestore.announce(other.text("Name"), other, session));
+            ids.add(VolumeRestore.announce(other.text("Name"), new SnapshotView.Restore(other), session));
         }
         for (VolumeView volume :
                 listStackVolumes(StackNames.resolve(arguments, session), arguments.text("from"), session)) {
             String name = volume.name();
-            if (ids.contains(volume.transferId()) || ids.contains(volume.lastTransferId())) {
+            if (ids.contains(volume.transferId())
+                    || ids.contains(volume.lastTransfer().id())) {
                 continue;
             }
             session.err()

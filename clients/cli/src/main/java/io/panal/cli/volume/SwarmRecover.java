@@ -14,6 +14,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.view.NodeView;
 import io.panal.client.view.ServiceSpecView;
+import io.panal.client.view.SnapshotView;
 import io.panal.client.view.VolumeView;
 import java.io.IOException;
 import java.time.Instant;
@@ -140,17 +141,18 @@ public final class SwarmRecover {
         // A named snapshot also selects those of the volumes that were saved with it.
         Set<String> namedRuns = volumes.stream()
                 .filter(volume -> namedSnapshots.containsKey(volume.name()) && volume.hasLastGoodBackup())
-                .map(volume -> volume.lastGoodBackupId())
+                .map(volume -> volume.lastGoodBackup().id())
                 .collect(Collectors.toSet());
         List<String> refusals = new ArrayList<>();
         for (VolumeView volume : volumes) {
             String name = volume.name();
-            boolean getsStandby = volume.hasStandbyCopiedAt()
-                    && !lostNodes.contains(volume.standbyNodeId())
+            boolean getsStandby = volume.standby().hasCopiedAt()
+                    && !lostNodes.contains(volume.standby().nodeId())
                     && prefersStandby(volume);
-            boolean hasOtherSource = getsStandby || namedRuns.contains(volume.lastGoodBackupId());
+            boolean hasOtherSource =
+                    getsStandby || namedRuns.contains(volume.lastGoodBackup().id());
             if (!volume.hasTransfer() && (namedSnapshots.containsKey(name) || !hasOtherSource)) {
-                refusals.add(listSnapshots(name).text("Refusal"));
+                refusals.add(listSnapshots(name).refusal());
             }
         }
         refusals.removeIf(String::isEmpty);
@@ -164,28 +166,27 @@ public final class SwarmRecover {
     /// that node would start the services on the previous node's old files.
     private void rejectOutdatedFiles(VolumeView volume) throws CommandFailure, IOException {
         String name = volume.name();
-        List<JsonObject> snapshots =
-                volume.hasAwaitedNodes() ? listSnapshots(name).trees("Snapshots") : List.of();
+        List<SnapshotView> snapshots =
+                volume.hasAwaitedNodes() ? listSnapshots(name).snapshots() : List.of();
         if (snapshots.isEmpty()) {
             return;
         }
-        JsonObject newest = snapshots.getLast();
-        boolean isRecorded = volume.lastGoodBackupSnapshot().startsWith(newest.text("ID"));
-        if (!isRecorded && volume.awaitedNodes().contains(newest.text("Hostname"))) {
-            throw CommandFailure.because(
-                    """
+        SnapshotView newest = snapshots.getLast();
+        boolean isRecorded = volume.lastGoodBackup().snapshot().startsWith(newest.id());
+        if (!isRecorded && volume.awaitedNodes().contains(newest.hostname())) {
+            throw CommandFailure.because("""
                     the files of volume %1$s on %2$s are outdated: %3$s has saved it since, as snapshot %4$s.
-                    The swarm stays as it was. First run `panal volume restore %1$s %4$s`, or keep the files with `panal volume adopt %1$s %2$s %1$s`""".formatted(name, volume.hostname(), newest.text("Hostname"), newest.text("ID")));
+                    The swarm stays as it was. First run `panal volume restore %1$s %4$s`, or keep the files with `panal volume adopt %1$s %2$s %1$s`""".formatted(name, volume.hostname(), newest.hostname(), newest.id()));
         }
     }
 
     /// Lists a volume's snapshots; empty if the repository cannot be read. A restore then reports that, and lets
     /// the other volumes proceed.
-    private JsonObject listSnapshots(String name) throws IOException {
+    private SnapshotView.Listing listSnapshots(String name) throws IOException {
         try {
-            return engine.get(pathOf(Operation.VOLUME_SNAPSHOTS, name));
+            return new SnapshotView.Listing(engine.get(pathOf(Operation.VOLUME_SNAPSHOTS, name)));
         } catch (RefusedException _) {
-            return JsonObject.empty();
+            return new SnapshotView.Listing(JsonObject.empty());
         }
     }
 
@@ -252,9 +253,9 @@ public final class SwarmRecover {
             }
             id = beginRestore(name, "");
         }
-        JsonObject begun = VolumeCommands.fetchVolume(engine, name);
+        VolumeView begun = new VolumeView(VolumeCommands.fetchVolume(engine, name));
         replacementNodes.putIfAbsent(
-                listedVolume.nodeId(), begun.text(begun.has("Transfer") ? "Transfer.NodeID" : "NodeID"));
+                listedVolume.nodeId(), begun.text(begun.hasTransfer() ? "Transfer.NodeID" : "NodeID"));
         return Optional.of(id);
     }
 
@@ -264,8 +265,9 @@ public final class SwarmRecover {
         if (!volume.hasLastGoodBackup()) {
             return true;
         }
-        Instant nextRoundAt = Instant.parse(volume.standbyCopiedAt()).plusSeconds(volume.standbyIntervalSeconds());
-        Instant backupAt = Instant.parse(volume.lastGoodBackupAt());
+        Instant nextRoundAt = Instant.parse(volume.standby().copiedAt())
+                .plusSeconds(volume.standby().intervalSeconds());
+        Instant backupAt = Instant.parse(volume.lastGoodBackup().endedAt());
         return nextRoundAt.isAfter(backupAt);
     }
 

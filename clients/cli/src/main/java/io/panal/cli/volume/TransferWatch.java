@@ -4,7 +4,6 @@ import io.panal.api.request.Operation;
 import io.panal.api.text.Sizes;
 import io.panal.cli.command.Session;
 import io.panal.client.engine.EngineClient;
-import io.panal.client.json.JsonObject;
 import io.panal.client.progress.ProgressDisplay;
 import io.panal.client.progress.ProgressPoller;
 import io.panal.client.session.CommandFailure;
@@ -96,19 +95,21 @@ final class TransferWatch {
     /// Fetches and displays the transfers' state, and returns whether all volumes are in use on the new nodes.
     private boolean poll(EngineClient engine) throws CommandFailure, IOException {
         List<VolumeView> watched = VolumeView.listOf(engine.list(Operation.VOLUME_LIST)).stream()
-                .filter(volume -> ids.contains(volume.transferId()) || ids.contains(volume.lastTransferId()))
+                .filter(volume -> ids.contains(volume.transferId())
+                        || ids.contains(volume.lastTransfer().id()))
                 .toList();
         if (watched.isEmpty()) {
             throw CommandFailure.because(
                     "volume %s was moved again or removed meanwhile: look at `panal volume ls`".formatted(name));
         }
         for (VolumeView volume : watched) {
-            if (ids.contains(volume.lastTransferId())
-                    && !volume.lastTransferError().isEmpty()) {
+            if (ids.contains(volume.lastTransfer().id())
+                    && !volume.lastTransfer().error().isEmpty()) {
                 String where = volume.hostname().isEmpty() || volume.state().equals("node removed")
                         ? ""
                         : "; volume %s stays on %s as it was".formatted(volume.name(), volume.hostname());
-                throw CommandFailure.because("the %s failed: %s%s".formatted(kind, volume.lastTransferError(), where));
+                throw CommandFailure.because("the %s failed: %s%s"
+                        .formatted(kind, volume.lastTransfer().error(), where));
             }
         }
         if (watched.stream().anyMatch(volume -> ids.contains(volume.transferId()))) {
@@ -133,10 +134,12 @@ final class TransferWatch {
             showIfChanged(volumeName, "waiting for " + volume.waitsFor());
             return;
         }
-        long total = volume.transferTotalBytes();
-        long done = volume.transferDoneBytes();
-        String step = switch (volume.transferPhase()) {
-            case "copying" -> (kind.equals("move") ? "copying to " : "restoring on ") + volume.transferHostname();
+        long total = volume.transfer().totalBytes();
+        long done = volume.transfer().doneBytes();
+        String step = switch (volume.transfer().phase()) {
+            case "copying" ->
+                (kind.equals("move") ? "copying to " : "restoring on ")
+                        + volume.transfer().hostname();
             case "stopping" -> "stopping its services";
             default -> "copying the last changes, and verifying";
         };
@@ -189,14 +192,14 @@ final class TransferWatch {
         if (!volume.state().equals("ready") || !volume.notice().isEmpty()) {
             return Optional.of(volume.notice().isEmpty() ? "waiting for " + volume.hostname() : volume.notice());
         }
-        for (JsonObject task : volume.tasks()) {
-            String state = task.text("State");
-            if (task.isTrue("IsBlocked")) {
+        for (VolumeView.Task task : volume.tasks()) {
+            String state = task.state();
+            if (task.isBlocked()) {
                 throw CommandFailure.because("volume %s is on %s now, but service %s cannot start: %s"
-                        .formatted(volume.name(), volume.hostname(), task.text("Service"), task.text("Error")));
+                        .formatted(volume.name(), volume.hostname(), task.service(), task.error()));
             }
             if (!state.equals("running") && !state.equals("complete")) {
-                return Optional.of("starting " + task.text("Service"));
+                return Optional.of("starting " + task.service());
             }
         }
         return Optional.empty();

@@ -8,6 +8,7 @@ import io.panal.cli.table.Columns;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.text.Text;
+import io.panal.client.view.VolumeView;
 import java.util.Set;
 
 /// Implements `volume copies`, which lists a volume's copies on all nodes, and `volume adopt`, which replaces the
@@ -26,14 +27,14 @@ final class VolumeAdopt {
         return new Subcommand.Leaf(usage, (arguments, session) -> {
             JsonObject found = session.engine().get(Operation.VOLUME_COPIES, arguments.operand(0));
             var table = new StringBuilder("NODE\tCOPY\tKIND\tLAST WRITTEN\tSIZE\n");
-            for (JsonObject copy : found.trees("Copies")) {
+            for (VolumeView.Copy copy : VolumeView.Copy.listOf(found.trees("Copies"))) {
                 table.append(String.join(
                                 "\t",
-                                copy.text("Hostname"),
-                                copy.text("Name"),
-                                copy.text("Kind"),
-                                Text.formatAge(copy.text("WrittenAt"), session.now()),
-                                Sizes.decimal(copy.number("SizeBytes"))))
+                                copy.hostname(),
+                                copy.name(),
+                                copy.kind(),
+                                Text.formatAge(copy.writtenAt(), session.now()),
+                                Sizes.decimal(copy.sizeBytes())))
                         .append('\n');
             }
             session.out().print(Columns.align(table.toString()));
@@ -64,7 +65,7 @@ final class VolumeAdopt {
                     .with("node", arguments.operand(1))
                     .with("copy", arguments.operands().size() > 2 ? arguments.operand(2) : "")
                     .with("only", arguments.isOn("only"));
-            Set<String> transfers = Set.of(session.engine().post(path, null).text("ID"));
+            Set<String> transfers = Set.of(session.engine().post(path, null).id());
             new TransferWatch(session, name, transfers, "restore", arguments.isOn("quiet")).await();
             return 0;
         });

@@ -7,7 +7,6 @@ import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.progress.ProgressDisplay;
 import io.panal.client.progress.ProgressPoller;
 import io.panal.client.session.CommandFailure;
@@ -95,7 +94,7 @@ final class VolumeBackup {
 
     /// Sends the request that starts a backup or test restore, then waits and prints the result.
     void run(RequestPath request) throws CommandFailure, IOException {
-        String id = session.engine().post(request, null).text("ID");
+        String id = session.engine().post(request, null).id();
         await(id);
     }
 
@@ -152,16 +151,17 @@ final class VolumeBackup {
             }
             return false;
         }
-        JsonObject end = volume.tree((volume.text("LastGood" + kind + ".ID").equals(id) ? "LastGood" : "Last") + kind);
-        if (!end.text("ID").equals(id)) {
+        VolumeView.Outcome end = new VolumeView.Outcome(
+                volume.tree((volume.text("LastGood" + kind + ".ID").equals(id) ? "LastGood" : "Last") + kind));
+        if (!end.id().equals(id)) {
             throw CommandFailure.because(
                     "another backup has followed: look at `panal volume snapshots %s`".formatted(name));
         }
-        if (!end.text("Error").isEmpty()) {
+        if (!end.error().isEmpty()) {
             throw CommandFailure.because(
-                    "the %s failed on %s: %s".formatted(operationName(), volume.hostname(), end.text("Error")));
+                    "the %s failed on %s: %s".formatted(operationName(), volume.hostname(), end.error()));
         }
-        String snapshot = end.text("Snapshot");
+        String snapshot = end.snapshot();
         session.out()
                 .println(
                         isQuiet
@@ -170,14 +170,14 @@ final class VolumeBackup {
                                                 ? "Snapshot %2$s of volume %1$s is proven: its service runs on the restored data."
                                                 : "Volume %s is saved as snapshot %s.")
                                         .formatted(name, snapshot));
-        if (end.isTrue("IsNearlyEmpty")) {
+        if (end.isNearlyEmpty()) {
             session.err()
                     .println(
                             "Warning: the snapshot of %1$s has next to no data. Check that the service keeps its data where the volume is mounted. If it has shrunk on purpose, run `panal volume backup --accept-size %1$s`."
                                     .formatted(name));
         }
-        if (!end.text("Warning").isEmpty()) {
-            session.err().println("Warning: " + end.text("Warning"));
+        if (!end.warning().isEmpty()) {
+            session.err().println("Warning: " + end.warning());
         }
         return true;
     }

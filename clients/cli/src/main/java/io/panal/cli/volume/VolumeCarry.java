@@ -1,6 +1,5 @@
 package io.panal.cli.volume;
 
-import io.panal.api.request.Operation;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
@@ -115,7 +114,7 @@ final class VolumeCarry {
     private static Map<String, Server> locateVolumes(List<String> names, boolean isBack, EngineClient engine)
             throws CommandFailure, IOException {
         Map<String, Server> servers = new TreeMap<>();
-        if (isBack && engine.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable")) {
+        if (isBack && engine.info().swarm().isManager()) {
             for (VolumeView pin : SwarmVolumes.list(engine).orElse(List.of())) {
                 servers.put(pin.name(), new Server(pin.nodeId(), pin.hostname()));
             }

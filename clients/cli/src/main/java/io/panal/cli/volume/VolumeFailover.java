@@ -44,8 +44,8 @@ final class VolumeFailover {
     private static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
         VolumeView volume = new VolumeView(VolumeCommands.fetchVolume(session.engine(), name));
-        if (!volume.standbyRefusal().isEmpty()) {
-            throw CommandFailure.because(volume.standbyRefusal());
+        if (!volume.standby().refusal().isEmpty()) {
+            throw CommandFailure.because(volume.standby().refusal());
         }
         // Without a standby, send the request anyway: the leader's error explains the reason.
         if (volume.hasStandby()) {
@@ -67,7 +67,7 @@ final class VolumeFailover {
 
     /// Returns whether the volume has a standby replica that can be promoted now.
     static boolean isPossible(VolumeView volume) {
-        return volume.hasStandby() && volume.standbyRefusal().isEmpty();
+        return volume.hasStandby() && volume.standby().refusal().isEmpty();
     }
 
     /// Requests the promotion of a volume's standby replica, and returns the ID for tracking the failover. The
@@ -75,7 +75,7 @@ final class VolumeFailover {
     static String begin(VolumeView volume, Session session) throws CommandFailure, IOException {
         RequestPath path =
                 RequestPath.of(Operation.VOLUME_TAKEOVER, volume.name()).with("version", volume.epoch());
-        return session.engine().post(path, null).text("ID");
+        return session.engine().post(path, null).id();
     }
 
     /// Returns a warning about the writes that a failover to the volume's standby replica would lose.

@@ -7,7 +7,6 @@ import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.ListKind;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
 import io.panal.client.view.StandbyView;
@@ -92,7 +91,8 @@ final class VolumeList implements Subcommand.Action {
     /// Returns the text of a volume's `STATUS` column, such as `Ready` or `Node down`.
     private static String status(VolumeView volume) {
         if (volume.hasTransfer()) {
-            return (volume.transferKind().equals("move") ? "Moving to " : "Restoring on ") + volume.transferHostname();
+            return (volume.transfer().kind().equals("move") ? "Moving to " : "Restoring on ")
+                    + volume.transfer().hostname();
         }
         if (volume.isUnwritable()) {
             return "Unwritable";
@@ -126,9 +126,9 @@ final class VolumeList implements Subcommand.Action {
     ///
     /// @param kind the operation: `Backup` or `Check`
     private static String formatLastSuccess(String kind, VolumeView volume, Instant now) {
-        JsonObject last = volume.tree("LastGood" + kind);
-        String good = last.has("At")
-                ? Text.formatAge(last.text("At"), now) + (last.isTrue("IsNearlyEmpty") ? " (empty)" : "")
+        VolumeView.Outcome last = new VolumeView.Outcome(volume.tree("LastGood" + kind));
+        String good = last.hasEnded()
+                ? Text.formatAge(last.endedAt(), now) + (last.isNearlyEmpty() ? " (empty)" : "")
                 : "Never";
         return volume.text("Last" + kind + ".Error").isEmpty() ? good : good + " (the latest failed)";
     }

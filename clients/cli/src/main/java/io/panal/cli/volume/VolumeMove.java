@@ -34,7 +34,7 @@ final class VolumeMove implements Subcommand.Action {
                                 .with("node", arguments.operand(1))
                                 .with("force", arguments.isOn("force")),
                         null)
-                .text("ID");
+                .id();
         if (arguments.isOn("detach")) {
             session.out().println("Volume %s is moving. `panal volume ls` shows how far it has come.".formatted(name));
         } else {

@@ -9,8 +9,8 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.format.SnapshotRows;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.SnapshotView;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -57,45 +57,45 @@ final class VolumeRestore {
     ///
     /// @return the transfer's ID
     static String begin(String name, RequestPath path, Session session) throws CommandFailure, IOException {
-        return announce(name, session.engine().post(path, null), session);
+        return announce(name, new SnapshotView.Restore(session.engine().post(path, null)), session);
     }
 
     /// Prints the snapshot of a started restore, with warnings about a newer snapshot, a failed check or changed
     /// secrets.
     ///
     /// @return the transfer's ID
-    static String announce(String name, JsonObject response, Session session) throws CommandFailure, IOException {
-        List<String> others = response.texts("Companions");
+    static String announce(String name, SnapshotView.Restore response, Session session)
+            throws CommandFailure, IOException {
+        List<String> others = response.companions();
         session.out()
                 .println("Restoring snapshot %s of %s into %s%s."
                         .formatted(
-                                response.text("Snapshot.ID"),
-                                SnapshotRows.time(response.tree("Snapshot")),
+                                response.snapshot().id(),
+                                SnapshotRows.time(response.snapshot()),
                                 name,
                                 others.isEmpty() ? "" : ", together with " + String.join(", ", others)));
-        SnapshotRows.printWarning(response, session);
-        if (response.has("Newer")) {
+        SnapshotRows.printWarning(response.warning(), session);
+        if (response.hasNewer()) {
             session.out().flush();
             session.err()
                     .println(
                             "Warning: the repository also has the newer snapshot %s of %s, of which the swarm has no record. If you trust it: `panal volume restore %s %1$s`"
-                                    .formatted(
-                                            response.text("Newer.ID"),
-                                            SnapshotRows.time(response.tree("Newer")),
-                                            name));
+                                    .formatted(response.newer().id(), SnapshotRows.time(response.newer()), name));
         }
-        if (response.text("Snapshot.Check").equals("failed")) {
+        if (response.snapshot().check().equals("failed")) {
             session.out().flush();
-            session.err().println("Warning: snapshot %s has failed its check.".formatted(response.text("Snapshot.ID")));
+            session.err()
+                    .println("Warning: snapshot %s has failed its check."
+                            .formatted(response.snapshot().id()));
         }
-        for (String secret : response.texts("ChangedSecrets")) {
+        for (String secret : response.changedSecrets()) {
             session.out().flush();
             session.err()
                     .println(
                             "Warning: secret %s has changed since this snapshot of %s. If the data has the previous password or key, the application is locked out: give its services the previous secret again, or change it in the data."
                                     .formatted(secret, name));
         }
-        return response.text("ID");
+        return response.id();
     }
 
     /// Returns the command `volume repository`, which prints the environment variables for opening a backup
@@ -147,7 +147,8 @@ final class VolumeRestore {
                 FROM_OPTION + "--node string   Node to ask, if the repository is a directory (default: the volume's)\n",
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(usage, (arguments, session) -> {
-            return SnapshotRows.print(session.engine().get(snapshotsPath(arguments)), session);
+            return SnapshotRows.print(
+                    new SnapshotView.Listing(session.engine().get(snapshotsPath(arguments))), session);
         });
     }
 }

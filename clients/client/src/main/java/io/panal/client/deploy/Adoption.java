@@ -5,6 +5,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.view.MountView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
+import io.panal.client.view.TaskSpecView;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -28,22 +29,22 @@ final class Adoption {
         String name = spec.name();
         String key = name.startsWith(stack + "_") ? name.substring(stack.length() + 1) : name;
         spec.put("Name", stack + "_" + key).make("Labels").put(CurrentStack.LABEL, stack);
-        JsonObject task = spec.make("TaskTemplate");
+        TaskSpecView task = new TaskSpecView(spec.make("TaskTemplate"));
         task.make("ContainerSpec.Labels").put(CurrentStack.LABEL, stack);
-        if (!task.has("Networks")) {
+        if (!task.hasNetworks()) {
             task.put(
                     "Networks",
                     List.of(JsonObject.empty().put("Target", stack + "_default").map()));
         }
-        for (JsonObject network : task.trees("Networks")) {
-            if (!NetworkSpec.PREDEFINED_DRIVERS.contains(network.text("Target"))) {
+        for (TaskSpecView.Attachment network : task.networks()) {
+            if (!NetworkSpec.PREDEFINED_DRIVERS.contains(network.target())) {
                 network.put(
                         "Aliases",
-                        Stream.concat(network.texts("Aliases").stream(), Stream.of(key))
+                        Stream.concat(network.aliases().stream(), Stream.of(key))
                                 .toList());
             }
         }
-        for (MountView mount : MountView.listOf(task.trees("ContainerSpec.Mounts"))) {
+        for (MountView mount : task.containerSpec().mounts()) {
             // Under its new name, the service would get other, empty volumes.
             mount.put("Source", mount.source().replaceAll(NAME_TEMPLATE, name));
             if (mount.hasDriverConfig()) {

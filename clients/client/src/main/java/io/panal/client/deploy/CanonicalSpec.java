@@ -4,8 +4,10 @@ import io.panal.api.model.Label;
 import io.panal.api.text.ImageNames;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.MountView;
 import io.panal.client.view.ServiceSpecView;
+import io.panal.client.view.TaskSpecView;
 import io.panal.compose.stack.StackPlan;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -78,15 +80,15 @@ final class CanonicalSpec {
             plain.make("TaskTemplate").put("Networks", plain.at("Networks"));
         }
         plain.map().remove("Networks");
-        for (JsonObject network : plain.networks()) {
-            String target = network.text("Target");
+        for (TaskSpecView.Attachment network : plain.networks()) {
+            String target = network.target();
             network.put("Target", networks.getOrDefault(target, target));
-            network.put("Aliases", network.texts("Aliases").stream().distinct().toList());
+            network.put("Aliases", network.aliases().stream().distinct().toList());
         }
         // This label only records how a compose file spelled the image.
-        plain.tree("Labels").map().remove(StackPlan.IMAGE_LABEL);
+        plain.labelsObject().map().remove(StackPlan.IMAGE_LABEL);
         normalizeContainer(plain.containerSpec());
-        makeTargetsAbsolute(plain.configs(), "/");
+        makeTargetsAbsolute(plain.containerSpec().configs(), "/");
         makeTargetsAbsolute(plain.secrets(), "/run/secrets/");
         if (plain.labels().containsKey(Label.SCALE_MAX.key())) {
             plain.replicated().map().remove("Replicas");
@@ -109,13 +111,13 @@ final class CanonicalSpec {
 
     /// Rewrites a container spec's image, environment, hosts, capabilities and mounts to one canonical spelling,
     /// in place.
-    private static void normalizeContainer(JsonObject container) {
-        container.put("Image", normalizeImage(container.text("Image")));
+    private static void normalizeContainer(ContainerSpecView container) {
+        container.put("Image", normalizeImage(container.image()));
         Map<String, String> variables = new TreeMap<>();
-        container.texts("Env").forEach(variable -> variables.put(variable.split("=", 2)[0], variable));
+        container.env().forEach(variable -> variables.put(variable.split("=", 2)[0], variable));
         container.put("Env", List.copyOf(variables.values()));
         List<String> hosts = new ArrayList<>();
-        for (String line : container.texts("Hosts")) {
+        for (String line : container.hosts()) {
             List<String> words = List.of(line.strip().split("\\s+"));
             words.stream().skip(1).forEach(name -> hosts.add(words.getFirst() + " " + name));
         }
@@ -128,7 +130,7 @@ final class CanonicalSpec {
                             .distinct()
                             .toList());
         }
-        for (MountView mount : MountView.listOf(container.trees("Mounts"))) {
+        for (MountView mount : container.mounts()) {
             // Only Docker Desktop reads it.
             mount.map().remove("Consistency");
             mount.put("Source", mount.source().replaceAll("/(\\.?/)+", "/").replaceFirst("(?<=.)/\\.?$", ""));
@@ -136,11 +138,11 @@ final class CanonicalSpec {
     }
 
     /// Prefixes the relative target paths of secret or config references with the default directory.
-    private static void makeTargetsAbsolute(List<JsonObject> references, String directory) {
-        for (JsonObject reference : references) {
-            String name = reference.text("File.Name");
+    private static void makeTargetsAbsolute(List<ContainerSpecView.Reference> references, String directory) {
+        for (ContainerSpecView.Reference reference : references) {
+            String name = reference.fileName();
             if (!name.isEmpty() && !name.startsWith("/")) {
-                reference.tree("File").put("Name", directory + name);
+                reference.file().put("Name", directory + name);
             }
         }
     }

@@ -3,6 +3,8 @@ package io.panal.client.deploy;
 import io.panal.api.model.Label;
 import io.panal.api.model.Service.UpdateState;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.NetworkView;
+import io.panal.client.view.SecretView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import java.util.ArrayList;
@@ -85,27 +87,27 @@ record Changes(
 
     /// Adds the steps that create missing networks, and that create or relabel secrets and configs.
     private void addParts(CurrentStack present, TargetStack target, FileVersions versions) {
-        for (JsonObject network : target.of(ObjectKind.NETWORK)) {
-            if (!present.of(ObjectKind.NETWORK).containsKey(network.text("Name"))) {
+        for (NetworkView network : NetworkView.listOf(target.of(ObjectKind.NETWORK))) {
+            if (!present.of(ObjectKind.NETWORK).containsKey(network.name())) {
                 parts.add(new DeploymentStep.CreateObject(ObjectKind.NETWORK, network, JsonObject.empty()));
             }
         }
         for (ObjectKind kind : ObjectKind.FILES) {
-            for (JsonObject file : target.of(kind)) {
-                switch (versions.of(kind).get(file.text("Name"))) {
+            for (SecretView.Spec file : SecretView.Spec.listOf(target.of(kind))) {
+                switch (versions.of(kind).get(file.name())) {
                     case FileVersions.FileVersion.ToCreate(String _, JsonObject body, JsonObject previous) ->
                         parts.add(new DeploymentStep.CreateObject(kind, body, previous));
-                    case FileVersions.FileVersion.Existing(String _, JsonObject object) ->
-                        relabel(kind, object, file.strings("Labels"));
-                    case null -> throw new IllegalStateException("nothing holds " + file.text("Name"));
+                    case FileVersions.FileVersion.Existing(String _, SecretView object) ->
+                        relabel(kind, object, file.labels());
+                    case null -> throw new IllegalStateException("nothing holds " + file.name());
                 }
             }
         }
     }
 
     /// Adds a step that updates an existing secret's or config's labels, if different from the desired labels.
-    private void relabel(ObjectKind kind, JsonObject object, Map<String, String> desired) {
-        Map<String, String> actual = object.strings("Spec.Labels");
+    private void relabel(ObjectKind kind, SecretView object, Map<String, String> desired) {
+        Map<String, String> actual = object.spec().labels();
         Map<String, String> labels = new HashMap<>(desired);
         for (String key : List.of(Label.VERSION_OF.key(), Label.STORED.key())) {
             if (actual.containsKey(key)) {
@@ -179,7 +181,7 @@ record Changes(
                         || object.strings("Spec.Labels").containsKey(Label.ALERT_FORMAT.key())
                         || (kind == ObjectKind.SECRET && used.contains(name));
                 boolean isCopy = object.strings("Spec.Labels").containsKey(Label.COPY_OF.key());
-                if (!isUsed && (isCopy || files.contains(FileVersions.baseName(object)))) {
+                if (!isUsed && (isCopy || files.contains(FileVersions.baseName(new SecretView(object))))) {
                     unused.add(removal);
                 } else if (!isUsed) {
                     pruneOrKeep(removal, prune, unused);

@@ -4,7 +4,9 @@ import io.panal.api.text.Durations;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.text.Text;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.PortView;
+import io.panal.client.view.TaskSpecView;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Map;
@@ -136,14 +138,14 @@ final class ComposeNames {
 
     /// Formats a secret or config reference as `name as target`, and a network by name; an empty string for other
     /// spec paths.
-    private static String formatReference(String path, JsonObject members) {
+    private static String formatReference(String path, PortView members) {
         for (ObjectKind kind : ObjectKind.FILES) {
             if (path.endsWith(kind.referencesField())) {
-                return members.text(kind.nameField()) + " as " + members.text("File.Name");
+                return members.text(kind.nameField()) + " as " + new ContainerSpecView.Reference(members).fileName();
             }
         }
         if (path.endsWith("TaskTemplate.Networks")) {
-            return members.text("Target");
+            return new TaskSpecView.Attachment(members).target();
         }
         return "";
     }

@@ -7,13 +7,18 @@ import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.NetworkView;
+import io.panal.client.view.SecretView;
+import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
+import io.panal.client.view.TaskSpecView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// The objects of a stack that exist in the swarm.
@@ -61,7 +66,8 @@ record CurrentStack(
                 variables = StackSettings.findVariables(named.values());
             }
             named.values()
-                    .removeIf(object -> StoredComposeFile.isComposeFile(object) || StackSettings.isSetting(object));
+                    .removeIf(object ->
+                            StoredComposeFile.isComposeFile(new SecretView(object)) || StackSettings.isSetting(object));
             parts.put(kind, named);
             outside.put(kind, new TreeMap<>());
             at++;
@@ -78,6 +84,11 @@ record CurrentStack(
     /// Returns the stack's existing networks, secrets or configs, by name.
     Map<String, JsonObject> of(ObjectKind kind) {
         return parts.getOrDefault(kind, Map.of());
+    }
+
+    /// Returns the stack's existing network of this name.
+    Optional<NetworkView> network(String name) {
+        return Optional.ofNullable(of(ObjectKind.NETWORK).get(name)).map(NetworkView::new);
     }
 
     /// Returns the existing external networks, secrets or configs that the stack uses, by name.
@@ -105,9 +116,9 @@ record CurrentStack(
         target.of(ObjectKind.NETWORK).forEach(network -> known.add(network.text("Name")));
         target.outside().forEach(other -> known.add(other.name()));
         List<String> others = new ArrayList<>();
-        for (JsonObject service : target.services()) {
-            for (JsonObject network : service.trees("TaskTemplate.Networks")) {
-                String name = network.text("Target");
+        for (ServiceSpecView service : ServiceSpecView.listOf(target.services())) {
+            for (TaskSpecView.Attachment network : service.taskTemplate().networks()) {
+                String name = network.target();
                 if (!known.contains(name)) {
                     known.add(name);
                     others.add(name);

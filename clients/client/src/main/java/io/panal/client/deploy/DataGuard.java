@@ -6,7 +6,9 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.MountView;
+import io.panal.client.view.ObjectionView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import java.io.IOException;
@@ -76,7 +78,7 @@ public record DataGuard(EngineClient engine, List<String> accepted) {
     }
 
     /// Checks the spec with which a service is to be created or updated.
-    public Verdict checkService(JsonObject spec) throws IOException {
+    public Verdict checkService(ServiceSpecView spec) throws IOException {
         return check(RequestPath.of(Operation.MOUNT_CHECK), List.of(spec));
     }
 
@@ -100,47 +102,47 @@ public record DataGuard(EngineClient engine, List<String> accepted) {
     }
 
     private Verdict check(RequestPath path, List<JsonObject> specs) throws IOException {
-        List<JsonObject> objections;
+        List<ObjectionView> objections;
         try {
             List<Object> services = specs.stream()
                     .<Object>map(spec -> reduce(new ServiceSpecView(spec)).map())
                     .toList();
-            objections = engine.post(path, Map.of("Services", services)).trees("Objections");
+            objections = ObjectionView.listOf(
+                    engine.post(path, Map.of("Services", services)).trees("Objections"));
         } catch (RefusedException refused) {
             if (UNCHECKED_STATUSES.contains(refused.status())) {
                 return Verdict.NONE;
             }
             throw refused;
         }
-        Map<Boolean, List<JsonObject>> byStanding = objections.stream()
-                .collect(Collectors.partitioningBy(
-                        objection -> Collections.disjoint(objection.texts("Names"), accepted)));
-        List<JsonObject> standing = byStanding.getOrDefault(true, List.of());
+        Map<Boolean, List<ObjectionView>> byStanding = objections.stream()
+                .collect(Collectors.partitioningBy(objection -> Collections.disjoint(objection.names(), accepted)));
+        List<ObjectionView> standing = byStanding.getOrDefault(true, List.of());
         return new Verdict(
                 standing.stream()
                         .limit(LISTED_MAX)
                         .map(objection -> "%s\n  To keep the data %s, %s"
                                 .formatted(
-                                        objection.text("Cause"),
-                                        objection.texts("Names").isEmpty() ? "whole" : "in use",
-                                        objection.text("Remedy")))
+                                        objection.cause(),
+                                        objection.names().isEmpty() ? "whole" : "in use",
+                                        objection.remedy()))
                         .toList(),
                 standing.stream()
-                        .flatMap(objection -> objection.texts("Names").stream().limit(1))
+                        .flatMap(objection -> objection.names().stream().limit(1))
                         .distinct()
                         .toList(),
                 byStanding.getOrDefault(false, List.of()).stream()
                         .limit(LISTED_MAX)
-                        .map(objection -> "Warning: " + objection.text("Cause"))
+                        .map(objection -> "Warning: " + objection.cause())
                         .toList());
     }
 
     /// Returns the parts of a spec that decide where its files are. The size of a deployer's request is limited.
     private static JsonObject reduce(ServiceSpecView spec) {
-        JsonObject full = spec.containerSpec();
+        ContainerSpecView full = spec.containerSpec();
         JsonObject reduced = JsonObject.empty().put("Name", spec.name()).put("Mode", spec.mode());
-        JsonObject container = reduced.make("TaskTemplate.ContainerSpec").put("Image", full.text("Image"));
-        List<MountView> mounts = MountView.listOf(full.trees("Mounts"));
+        JsonObject container = reduced.make("TaskTemplate.ContainerSpec").put("Image", full.image());
+        List<MountView> mounts = full.mounts();
         container.put("Mounts", mounts.stream().map(JsonObject::map).toList());
         for (ObjectKind kind : ObjectKind.FILES) {
             container.put(
@@ -151,7 +153,7 @@ public record DataGuard(EngineClient engine, List<String> accepted) {
         }
         reduced.make("TaskTemplate.Placement").put("Constraints", spec.constraints());
         return mounts.stream().anyMatch(mount -> mount.source().contains("{{"))
-                ? reduced.put("Labels", spec.tree("Labels"))
+                ? reduced.put("Labels", spec.labelsObject())
                 : reduced;
     }
 }

@@ -60,12 +60,11 @@ final class DefinitionsWriter {
 
     /// Converts an IPAM subnet to compose keys, omitting a default gateway, because the docker client rejects that
     /// key.
-    private static JsonObject subnet(JsonObject subnet) {
+    private static JsonObject subnet(NetworkView.Range subnet) {
         JsonObject written = ComposeKeyWriter.of(
                 subnet, "Subnet=subnet IPRange=ip_range Gateway=gateway AuxiliaryAddresses=aux_addresses");
         if (written.map().keySet().equals(Set.of("subnet", "gateway"))
-                && address(subnet.text("Gateway"))
-                        .equals(address(subnet.text("Subnet")).add(BigInteger.ONE))) {
+                && address(subnet.gateway()).equals(address(subnet.subnet()).add(BigInteger.ONE))) {
             written.map().remove("gateway");
         }
         return written;

@@ -2,7 +2,6 @@ package io.panal.client.deploy;
 
 import io.panal.api.Hashes;
 import io.panal.api.model.Label;
-import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.ParallelRequests;
 import io.panal.client.json.Json;
@@ -35,20 +34,21 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
         String name();
 
         /// A secret or config that already exists with the desired content.
-        record Existing(String name, JsonObject object) implements FileVersion {}
+        record Existing(String name, SecretView object) implements FileVersion {}
 
         /// A secret or config that must be created.
         ///
         /// @param previous the newest version with other content; empty if there is none
-        record ToCreate(String name, JsonObject body, JsonObject previous) implements FileVersion {}
+        record ToCreate(String name, JsonObject body, SecretView previous) implements FileVersion {}
     }
 
     /// A stack's present secrets or configs, by their names with and without the version suffix.
-    private record Stored(Map<String, JsonObject> byName, Map<String, List<JsonObject>> byBaseName) {
+    private record Stored(Map<String, JsonObject> byName, Map<String, List<SecretView>> byBaseName) {
         Stored(Map<String, JsonObject> byName) {
             this(
                     byName,
                     byName.values().stream()
+                            .map(SecretView::new)
                             .collect(Collectors.groupingBy(FileVersions::baseName, TreeMap::new, Collectors.toList())));
         }
     }
@@ -59,7 +59,7 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
         List<ParallelRequests.EngineCall<FileVersion>> works = new ArrayList<>();
         for (ObjectKind kind : ObjectKind.FILES) {
             var existing = new Stored(present.of(kind));
-            for (JsonObject file : target.of(kind)) {
+            for (SecretView.Spec file : SecretView.Spec.listOf(target.of(kind))) {
                 works.add(engine -> resolveVersion(engine, kind, file, existing));
             }
         }
@@ -68,8 +68,8 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
         int at = 0;
         for (ObjectKind kind : ObjectKind.FILES) {
             Map<String, FileVersion> named = new TreeMap<>();
-            for (JsonObject file : target.of(kind)) {
-                named.put(file.text("Name"), found.get(at));
+            for (SecretView.Spec file : SecretView.Spec.listOf(target.of(kind))) {
+                named.put(file.name(), found.get(at));
                 at++;
             }
             held.put(kind, named);
@@ -83,37 +83,36 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
     }
 
     /// Returns the name of a secret or config without the version suffix.
-    static String baseName(JsonObject object) {
-        String file = object.strings("Spec.Labels").getOrDefault(Label.VERSION_OF.key(), "");
-        return file.isEmpty() ? object.text("Spec.Name") : file;
+    static String baseName(SecretView object) {
+        String file = object.spec().labels().getOrDefault(Label.VERSION_OF.key(), "");
+        return file.isEmpty() ? object.spec().name() : file;
     }
 
     /// Finds the existing secret or config with the file's content, or plans a new object, with a hash suffix if
     /// the name is taken.
-    private static FileVersion resolveVersion(EngineClient engine, ObjectKind kind, JsonObject file, Stored existing)
-            throws IOException {
-        String name = file.text("Name");
-        List<JsonObject> versions = existing.byBaseName().getOrDefault(name, List.of());
+    private static FileVersion resolveVersion(
+            EngineClient engine, ObjectKind kind, SecretView.Spec file, Stored existing) throws IOException {
+        String name = file.name();
+        List<SecretView> versions = existing.byBaseName().getOrDefault(name, List.of());
         SecretView stored = kind == ObjectKind.SECRET
                 ? StackSettings.findNewestStored(versions).get(name)
                 : null;
         if (stored != null) {
             return new FileVersion.Existing(stored.name(), stored);
         }
-        JsonObject previous = JsonObject.empty();
-        for (JsonObject object : versions) {
-            if (object.text("CreatedAt").compareTo(previous.text("CreatedAt")) > 0) {
+        SecretView previous = new SecretView(JsonObject.empty());
+        for (SecretView object : versions) {
+            if (object.createdAt().compareTo(previous.createdAt()) > 0) {
                 previous = object;
             }
-            if (hasSameContent(engine, kind, new SecretView(object), file)) {
-                return new FileVersion.Existing(object.text("Spec.Name"), object);
+            if (hasSameContent(engine, kind, object, file)) {
+                return new FileVersion.Existing(object.spec().name(), object);
             }
         }
         if (!existing.byName().containsKey(name)) {
             return new FileVersion.ToCreate(name, file, previous);
         }
-        String hash = hash(
-                kind == ObjectKind.SECRET ? engine.get(Operation.SWARM_INSPECT).text("ID") : "", file);
+        String hash = hash(kind == ObjectKind.SECRET ? engine.swarm().id() : "", file);
         String version = name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX - HASH_DIGITS - 1)) + "_" + hash;
         JsonObject body = file.copy().put("Name", version);
         body.make("Labels").put(Label.VERSION_OF.key(), name);
@@ -121,20 +120,20 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
     }
 
     /// Returns whether the existing secret or config `object` has the data and drivers of the desired `file`.
-    private static boolean hasSameContent(EngineClient engine, ObjectKind kind, SecretView object, JsonObject file)
+    private static boolean hasSameContent(EngineClient engine, ObjectKind kind, SecretView object, SecretView.Spec file)
             throws IOException {
-        boolean sameDrivers = object.templatingName().equals(file.text("Templating.Name"))
-                && object.driverName().equals(file.text("Driver.Name"));
+        boolean sameDrivers = object.spec().templatingName().equals(file.templatingName())
+                && object.spec().driverName().equals(file.driverName());
         if (!sameDrivers || kind == ObjectKind.CONFIG) {
-            return sameDrivers && object.data().equals(file.text("Data"));
+            return sameDrivers && object.data().equals(file.data());
         }
-        return file.text("Data").isEmpty() || SecretContents.isEqual(engine, object, file.text("Data"));
+        return file.data().isEmpty() || SecretContents.isEqual(engine, object, file.data());
     }
 
     /// Returns the content hash for a version's name. A secret's hash is salted with the swarm's ID, so that the
     /// name alone cannot confirm a guessed content.
-    private static String hash(String swarm, JsonObject file) {
-        String all = String.join("\n", swarm, Json.plain(file.at("Templating")), file.text("Name"), file.text("Data"));
+    private static String hash(String swarm, SecretView.Spec file) {
+        String all = String.join("\n", swarm, Json.plain(file.at("Templating")), file.name(), file.data());
         return Hashes.hex(all).substring(0, HASH_DIGITS);
     }
 }

@@ -5,6 +5,7 @@ import io.panal.api.text.StackImageNames;
 import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RegistryLogin;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.PlatformView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import java.io.IOException;
@@ -31,7 +32,7 @@ public record ImagePinning(
     /// An image that a service gets whatever its file says.
     ///
     /// @param builtFor the stack for which the image was built; empty for an image of a registry
-    public record ChosenImage(String reference, List<JsonObject> platforms, String builtFor) {
+    public record ChosenImage(String reference, List<PlatformView> platforms, String builtFor) {
         /// Returns the image of a running service.
         ///
         /// @param isBuilt whether the service's file builds the image
@@ -40,7 +41,7 @@ public record ImagePinning(
                     spec.image(),
                     spec.platforms(),
                     spec.containerSpec()
-                            .strings("Labels")
+                            .labels()
                             .getOrDefault(
                                     StackImageNames.PROMOTED_LABEL,
                                     isBuilt ? spec.labels().getOrDefault(CurrentStack.LABEL, "") : ""));
@@ -51,7 +52,7 @@ public record ImagePinning(
             if (!builtFor.isEmpty() && !builtFor.equals(spec.labels().get(CurrentStack.LABEL))) {
                 container(spec).make("Labels").put(StackImageNames.PROMOTED_LABEL, builtFor);
             }
-            if (!platforms.isEmpty() && !spec.hasPlatforms()) {
+            if (!platforms.isEmpty() && !spec.taskTemplate().placement().hasPlatforms()) {
                 spec.make("TaskTemplate.Placement")
                         .put(
                                 "Platforms",
@@ -109,10 +110,10 @@ public record ImagePinning(
     /// the running service's digest.
     Pinned pin(ParallelRequests requests, List<JsonObject> services, Map<String, ServiceView> currentServices)
             throws IOException {
-        List<String> imagesToResolve = services.stream()
-                .filter(spec -> needsResolution(new ServiceSpecView(spec), currentServices)
+        List<String> imagesToResolve = ServiceSpecView.listOf(services).stream()
+                .filter(spec -> needsResolution(spec, currentServices)
                         && !built.containsKey(image(spec))
-                        && !chosen.containsKey(spec.text("Name")))
+                        && !chosen.containsKey(spec.name()))
                 .map(ImagePinning::image)
                 .distinct()
                 .toList();
@@ -170,8 +171,8 @@ public record ImagePinning(
     }
 
     /// Returns a service spec's image reference, normalized for a registry lookup.
-    private static String image(JsonObject spec) {
-        return RegistryImage.normalizeReference(spec.text("TaskTemplate.ContainerSpec.Image"));
+    private static String image(ServiceSpecView spec) {
+        return RegistryImage.normalizeReference(spec.image());
     }
 
     /// Returns the spec's mutable `ContainerSpec`, created if missing.
@@ -187,7 +188,7 @@ public record ImagePinning(
         String written = service.labels().getOrDefault("com.docker.stack.image", "");
         if ((deployed.contains(":moved-")
                         || deployed.startsWith(StackImageNames.DOMAIN + "/")
-                        || service.spec().containerSpec().strings("Labels").containsKey(StackImageNames.PROMOTED_LABEL))
+                        || service.spec().containerSpec().labels().containsKey(StackImageNames.PROMOTED_LABEL))
                 && !written.isEmpty()
                 && RegistryImage.normalizeReference(written).equals(image)) {
             return true;
@@ -205,6 +206,7 @@ public record ImagePinning(
                 && isRunning(image, spec, currentServices)
                 && currentServices
                         .getOrDefault(spec.name(), ServiceView.none())
+                        .spec()
                         .platforms()
                         .isEmpty();
     }

@@ -50,11 +50,11 @@ final class LabelledSecrets {
 
     /// Returns the service and volume labels of a spec whose values name a secret.
     private static List<Reference> references(ServiceSpecView spec) {
-        Stream<Reference> repositories = spec.mounts().stream()
-                .map(mount -> new Reference(mount.tree("VolumeOptions.Labels"), Label.BACKUP_TO.key()));
+        Stream<Reference> repositories =
+                spec.mounts().stream().map(mount -> new Reference(mount.volumeLabelsObject(), Label.BACKUP_TO.key()));
         return Stream.concat(
                         repositories,
-                        Settings.SERVICE_SECRETS.stream().map(label -> new Reference(spec.tree("Labels"), label.key())))
+                        Settings.SERVICE_SECRETS.stream().map(label -> new Reference(spec.labelsObject(), label.key())))
                 .filter(reference -> reference.labels().map().containsKey(reference.label()))
                 .toList();
     }

@@ -37,7 +37,7 @@ final class LargeServices {
         return SpecLimits.refusal(
                 parse(step.spec()),
                 stored.map(service -> parse(service.spec())),
-                stored.map(service -> service.trees("Endpoint.Ports").size()).orElse(0));
+                stored.map(service -> service.ports().size()).orElse(0));
     }
 
     private static ServiceSpec parse(ServiceSpecView spec) {

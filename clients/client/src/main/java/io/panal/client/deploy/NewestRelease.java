@@ -2,11 +2,10 @@ package io.panal.client.deploy;
 
 import io.panal.api.model.ReleaseSource;
 import io.panal.api.model.StackRecord;
-import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
-import io.panal.client.json.JsonObject;
 import io.panal.client.view.ReleaseView;
+import io.panal.client.view.ReleasesView;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -19,14 +18,12 @@ public record NewestRelease(String stack, ReleaseView release, long rollbackTarg
     /// Fetches a stack's newest release.
     public static NewestRelease fetch(String stack, EngineClient engine) throws IOException {
         try {
-            JsonObject history = engine.get(Operation.STACK_RELEASES, stack);
+            ReleasesView history = engine.releases(stack);
             return new NewestRelease(
                     stack,
-                    ReleaseView.listOf(history.trees("Releases")).stream()
-                            .findFirst()
-                            .orElse(ReleaseView.none()),
-                    history.number("RollbackTarget"),
-                    history.isTrue("AtRollbackTarget"));
+                    history.releases().stream().findFirst().orElse(ReleaseView.none()),
+                    history.rollbackTarget(),
+                    history.isAtRollbackTarget());
         } catch (RefusedException refused) {
             if (FailureKind.of(refused) == FailureKind.NOBODY_THERE) {
                 throw refused;
@@ -62,10 +59,11 @@ public record NewestRelease(String stack, ReleaseView release, long rollbackTarg
     ///
     /// @param hasChanges whether the deployment has created or updated a service
     public Optional<String> describeUnrecorded(ReleaseSource source, boolean hasChanges) {
-        boolean lacksMessage = !source.message().isEmpty() && !source.message().equals(release.sourceMessage());
+        boolean lacksMessage = !source.message().isEmpty()
+                && !source.message().equals(release.source().message());
         boolean hasOtherCommit = !source.commit().isEmpty()
                 && release.hasSource()
-                && !source.commit().equals(release.sourceCommit());
+                && !source.commit().equals(release.source().commit());
         if (!hasChanges && (lacksMessage || hasOtherCommit)) {
             return Optional.of("No service has changed, so no release records this %s."
                     .formatted(lacksMessage ? "message" : "commit"));

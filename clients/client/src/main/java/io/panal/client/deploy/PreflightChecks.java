@@ -9,12 +9,15 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.MountView;
 import io.panal.client.view.NetworkView;
 import io.panal.client.view.PortView;
+import io.panal.client.view.SecretView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import io.panal.client.view.SwarmView;
+import io.panal.client.view.TaskSpecView;
 import io.panal.compose.stack.StackPlan;
 import io.panal.compose.tree.Problem;
 import java.io.IOException;
@@ -48,18 +51,15 @@ final class PreflightChecks {
                     StackSettings.findNewestStored(present.of(kind).values()).keySet();
             target.of(kind).stream()
                     .filter(file -> !stored.contains(file.text("Name")))
-                    .forEach(file -> checkSize(kind, file, refusals));
+                    .forEach(file -> checkSize(kind, new SecretView.Spec(file), refusals));
         }
-        for (JsonObject network : target.of(ObjectKind.NETWORK)) {
-            JsonObject existing = present.of(ObjectKind.NETWORK).get(network.text("Name"));
-            if (existing != null) {
-                checkNetwork(new NetworkView(network), new NetworkView(existing), refusals);
-            }
+        for (NetworkView network : NetworkView.listOf(target.of(ObjectKind.NETWORK))) {
+            present.network(network.name()).ifPresent(existing -> checkNetwork(network, existing, refusals));
         }
-        for (JsonObject spec : target.services()) {
-            ServiceView service = present.services().get(spec.text("Name"));
+        for (ServiceSpecView spec : ServiceSpecView.listOf(target.services())) {
+            ServiceView service = present.services().get(spec.name());
             if (service != null) {
-                checkMode(new ServiceSpecView(spec), service, refusals);
+                checkMode(spec, service, refusals);
             }
         }
         target.pins().forEach(pin -> checkNodePin(pin, present, target, refusals));
@@ -78,13 +78,14 @@ final class PreflightChecks {
                 .filter(spec -> spec.text("Name").equals(pin.service()))
                 .flatMap(spec -> spec.texts("TaskTemplate.Placement.Constraints").stream())
                 .toList();
-        JsonObject task = present.services()
+        TaskSpecView task = present.services()
                 .getOrDefault(pin.service(), ServiceView.none())
+                .spec()
                 .taskTemplate();
-        Optional<String> previous = task.texts("Placement.Constraints").stream()
+        Optional<String> previous = task.placement().constraints().stream()
                 .filter(constraint -> constraint.startsWith("node.id==") && !desired.contains(constraint))
                 .findFirst();
-        for (MountView mount : MountView.listOf(task.trees("ContainerSpec.Mounts"))) {
+        for (MountView mount : task.containerSpec().mounts()) {
             if (previous.isPresent()
                     && mount.type().equals("bind")
                     && pin.data().equals(Optional.of(mount.target()))) {
@@ -110,7 +111,7 @@ final class PreflightChecks {
         if (needed.isEmpty()) {
             return List.of();
         }
-        ParallelRequests.EngineCall<SwarmView> swarm = engine -> new SwarmView(engine.get(Operation.SWARM_INSPECT));
+        ParallelRequests.EngineCall<SwarmView> swarm = engine -> engine.swarm();
         Set<String> allowed = ClusterSpec.allowedHostAccess(
                 requests.<SwarmView>runAll(List.of(swarm)).getFirst().labels());
         Set<String> all = new TreeSet<>(allowed);
@@ -170,15 +171,15 @@ final class PreflightChecks {
     /// Returns a step's service spec without the references to objects that do not exist yet.
     static ServiceSpecView specWithout(List<String> pendingObjects, DeploymentStep step) {
         ServiceSpecView spec = step.spec().copy();
-        JsonObject task = spec.taskTemplate();
+        TaskSpecView task = spec.taskTemplate();
         task.put(
                 "Networks",
-                task.trees("Networks").stream()
-                        .filter(network -> !pendingObjects.contains("network " + network.text("Target")))
+                task.networks().stream()
+                        .filter(network -> !pendingObjects.contains("network " + network.target()))
                         .map(JsonObject::map)
                         .toList());
         for (ObjectKind kind : ObjectKind.FILES) {
-            JsonObject container = task.tree("ContainerSpec");
+            ContainerSpecView container = task.containerSpec();
             container.put(
                     kind.referencesField(),
                     container.trees(kind.referencesField()).stream()
@@ -236,23 +237,23 @@ final class PreflightChecks {
     /// Returns warnings about harmless differences that a deployment cannot apply, such as changed network labels.
     static List<String> findWarnings(CurrentStack present, TargetStack target) {
         List<String> remarks = new ArrayList<>();
-        for (JsonObject network : target.of(ObjectKind.NETWORK)) {
-            JsonObject existing = present.of(ObjectKind.NETWORK).get(network.text("Name"));
-            if (existing != null && !existing.strings("Labels").equals(network.strings("Labels"))) {
+        for (NetworkView network : NetworkView.listOf(target.of(ObjectKind.NETWORK))) {
+            Optional<NetworkView> existing = present.network(network.name());
+            if (existing.isPresent() && !existing.get().labels().equals(network.labels())) {
                 remarks.add("network %s keeps its labels %s: a network cannot be changed"
-                        .formatted(network.text("Name"), existing.strings("Labels")));
+                        .formatted(network.name(), existing.get().labels()));
             }
         }
-        for (JsonObject spec : target.services()) {
-            ServiceView existing = present.services().getOrDefault(spec.text("Name"), ServiceView.none());
-            boolean asksForZero = spec.has("Mode.Replicated.Replicas") && spec.number("Mode.Replicated.Replicas") == 0;
+        for (ServiceSpecView spec : ServiceSpecView.listOf(target.services())) {
+            ServiceView existing = present.services().getOrDefault(spec.name(), ServiceView.none());
+            boolean asksForZero = spec.mode().hasReplicas() && spec.mode().replicas() == 0;
             if (asksForZero
-                    && spec.strings("Labels").containsKey(Label.SCALE_MAX.key())
+                    && spec.labels().containsKey(Label.SCALE_MAX.key())
                     && existing.hasSpec()
                     && !existing.isStopped()) {
                 remarks.add(
                         "service %1$s scales by load, so `replicas: 0` does not stop it: `panal service scale %1$s=0` does"
-                                .formatted(spec.text("Name")));
+                                .formatted(spec.name()));
             }
         }
         return remarks;
@@ -279,14 +280,14 @@ final class PreflightChecks {
     }
 
     /// Adds an error to `refusals` if a secret or config is too large or empty.
-    private static void checkSize(ObjectKind kind, JsonObject file, List<String> refusals) {
-        int bytes = Base64.getDecoder().decode(file.text("Data")).length;
-        boolean hasDriver = file.has("Driver.Name");
+    private static void checkSize(ObjectKind kind, SecretView.Spec file, List<String> refusals) {
+        int bytes = Base64.getDecoder().decode(file.data()).length;
+        boolean hasDriver = file.hasDriverName();
         if (bytes >= kind.limitBytes()) {
             refusals.add("%s %s has %d bytes; the limit is %d"
-                    .formatted(kind.word(), file.text("Name"), bytes, kind.limitBytes()));
+                    .formatted(kind.word(), file.name(), bytes, kind.limitBytes()));
         } else if (bytes == 0 && !hasDriver) {
-            refusals.add("%s %s is empty; a swarm does not store empty ones".formatted(kind.word(), file.text("Name")));
+            refusals.add("%s %s is empty; a swarm does not store empty ones".formatted(kind.word(), file.name()));
         }
     }
 
@@ -310,7 +311,7 @@ final class PreflightChecks {
 
     /// Records the first IPAM field that differs from the existing network. Fields that the file omits are chosen
     /// by the swarm, and are ignored.
-    private static void compareSubnet(JsonObject desired, NetworkView network, Map<String, String> differences) {
+    private static void compareSubnet(NetworkView.Range desired, NetworkView network, Map<String, String> differences) {
         for (String member : List.of("Subnet", "IPRange", "Gateway")) {
             List<String> actual = network.subnets().stream()
                     .map(subnet -> subnet.text(member))
@@ -353,7 +354,7 @@ final class PreflightChecks {
 
     /// Returns a service spec's mode: `Replicated`, `Global`, `ReplicatedJob` or `GlobalJob`.
     private static String modeOf(ServiceSpecView spec) {
-        JsonObject mode = spec.mode();
+        ServiceSpecView.Mode mode = spec.mode();
         for (String name : List.of("Global", "GlobalJob", "ReplicatedJob")) {
             if (mode.has(name)) {
                 return name;

@@ -6,6 +6,7 @@ import io.panal.api.model.Settings;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.Redaction;
 import io.panal.client.view.PortView;
+import io.panal.client.view.SecretView;
 import io.panal.client.view.ServiceSpecView;
 import java.util.Base64;
 import java.util.List;
@@ -59,7 +60,8 @@ final class Preview {
             case DeploymentStep.CreateObject(ObjectKind kind, JsonObject body, JsonObject previous)
             when !previous.map().isEmpty() -> {
                 appendLine("~ " + step.subject() + ": a new version of "
-                        + copiedPath(body).orElse(FileVersions.baseName(previous)));
+                        + copiedPath(new SecretView.Spec(body))
+                                .orElse(FileVersions.baseName(new SecretView(previous))));
                 appendDetails(
                         kind == ObjectKind.CONFIG && !redaction.equals(Redaction.TEXTS)
                                 ? Differences.ofContents(
@@ -70,7 +72,7 @@ final class Preview {
             }
             case DeploymentStep.CreateObject make ->
                 appendLine("+ " + step.subject()
-                        + copiedPath(make.body())
+                        + copiedPath(new SecretView.Spec(make.body()))
                                 .map(path -> ": a copy of " + path)
                                 .orElse(""));
             case DeploymentStep.Relabel _ -> appendLine("~ " + step.subject() + ": other labels");
@@ -88,8 +90,8 @@ final class Preview {
     }
 
     /// Returns the local path from which a secret or config was copied, if recorded in a label.
-    private static Optional<String> copiedPath(JsonObject file) {
-        return Optional.ofNullable(file.strings("Labels").get(Label.COPY_OF.key()));
+    private static Optional<String> copiedPath(SecretView.Spec file) {
+        return Optional.ofNullable(file.labels().get(Label.COPY_OF.key()));
     }
 
     private static byte[] decodeBase64(String data) {
@@ -104,7 +106,11 @@ final class Preview {
         if (replacesTasks(update)) {
             return "its tasks are replaced";
         }
-        return update.previous().texts(CONSTRAINTS).containsAll(update.desired().texts(CONSTRAINTS))
+        return update.previous()
+                        .taskTemplate()
+                        .placement()
+                        .constraints()
+                        .containsAll(update.desired().taskTemplate().placement().constraints())
                 ? "its tasks keep running"
                 : "its tasks are replaced on nodes that no longer fit";
     }

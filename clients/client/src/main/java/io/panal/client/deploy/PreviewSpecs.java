@@ -105,7 +105,7 @@ public final class PreviewSpecs {
             if (original.extensions().schedule().isPresent()) {
                 labels.put(Label.SCHEDULE.key(), Json.plain(Map.of("cron", Schedule.MANUAL.cron())));
             }
-            if (spec.mode().has("Replicated")
+            if (spec.mode().isReplicated()
                     && !original.taskTemplate().containerSpec().orElseThrow().hasSlotHostname()) {
                 spec.replicated().put("Replicas", Math.min(1, original.replicas()));
             }
@@ -120,7 +120,7 @@ public final class PreviewSpecs {
             variables.replaceAll((_, value) -> renameHosts(value));
             spec.putVariables(variables);
             spec.mounts()
-                    .forEach(mount -> mount.tree("VolumeOptions.Labels")
+                    .forEach(mount -> mount.volumeLabelsObject()
                             .map()
                             .keySet()
                             .removeIf(

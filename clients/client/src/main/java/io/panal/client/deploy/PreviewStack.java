@@ -125,8 +125,8 @@ public record PreviewStack(ClientSession session, String stack, Optional<String>
         for (String name : names) {
             var volume = new VolumeView(session.engine().get(Operation.VOLUME_INSPECT, name));
             if (!volume.hasTransfer() && volume.nodeId().isEmpty()) {
-                throw CommandFailure.because(
-                        "the copy to volume %s failed: %s".formatted(name, volume.lastTransferError()));
+                throw CommandFailure.because("the copy to volume %s failed: %s"
+                        .formatted(name, volume.lastTransfer().error()));
             }
             isDone &= !volume.hasTransfer();
         }

@@ -7,12 +7,15 @@ import io.panal.api.model.Label;
 import io.panal.api.model.Network.NetworkSpec;
 import io.panal.api.text.ImageNames;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.MountView;
 import io.panal.client.view.NetworkView;
+import io.panal.client.view.PlatformView;
 import io.panal.client.view.PortView;
 import io.panal.client.view.SecretView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
+import io.panal.client.view.TaskSpecView;
 import io.panal.compose.stack.StackPlan;
 import io.panal.compose.tree.Place;
 import io.panal.compose.tree.Scalar;
@@ -99,18 +102,18 @@ final class ProjectWriter {
     private void addService(ServiceSpecView serviceSpec) {
         ServiceSpecView spec = new ServiceSpecView(CanonicalSpec.of(serviceSpec, RunningStack.names(networks)));
         String name = definitions.shortName(spec.name());
-        ServiceView service = ServiceView.none();
+        JsonObject service = JsonObject.empty();
         root.make("services").put(name, service);
         addImage(spec, serviceSpec.labels().getOrDefault(StackPlan.IMAGE_LABEL, ""), service);
         putConverted(spec.ports(), service, "ports", ProjectWriter::toComposePort);
-        List<MountView> mounts = MountView.listOf(spec.trees(CONTAINER + "Mounts"));
+        List<MountView> mounts = spec.containerSpec().mounts();
         putConverted(
-                mounts.stream().filter(mount -> !mount.has(TMPFS_OPTIONS)).toList(),
+                mounts.stream().filter(mount -> !mount.hasTmpfsFlags()).toList(),
                 service,
                 "volumes",
                 this::toComposeMount);
         putConverted(
-                mounts.stream().filter(mount -> mount.has(TMPFS_OPTIONS)).toList(),
+                mounts.stream().filter(mount -> mount.hasTmpfsFlags()).toList(),
                 service,
                 "tmpfs",
                 ProjectWriter::toComposeTmpfs);
@@ -124,10 +127,10 @@ final class ProjectWriter {
                     spec.trees(CONTAINER + kind.referencesField()),
                     service,
                     kind.word() + "s",
-                    file -> toComposeReference(kind, file));
+                    file -> toComposeReference(kind, new ContainerSpecView.Reference(file)));
         }
         addNetworks(spec, name, service);
-        put(service, "labels", definitions.withoutStack(spec.strings(CONTAINER + "Labels")));
+        put(service, "labels", definitions.withoutStack(spec.containerSpec().labels()));
         addContainer(spec.containerSpec(), service);
         copy(spec, service, KEYS.replace("*", CONTAINER));
         addDeploy(spec, service);
@@ -136,8 +139,8 @@ final class ProjectWriter {
     /// Writes a compose service's `image`.
     ///
     /// @param labelledImage the spelling in the original compose file, preferred when digests are omitted
-    private void addImage(ServiceSpecView spec, String labelledImage, ServiceView service) {
-        String image = spec.text(CONTAINER + "Image");
+    private void addImage(ServiceSpecView spec, String labelledImage, JsonObject service) {
+        String image = spec.image();
         if (!isExact) {
             // `service update --image` leaves the label as it was.
             boolean isTyped = List.of(image, ImageNames.withoutDigest(image))
@@ -147,22 +150,21 @@ final class ProjectWriter {
         }
         service.put("image", image);
         // Several platforms come from the registry, and a deployment asks it again.
-        List<JsonObject> platforms = spec.platforms();
-        if (platforms.size() == 1 && platforms.getFirst().has("Architecture")) {
-            JsonObject platform = platforms.getFirst();
-            service.put(StackPlan.PLATFORM_KEY, platform.text("OS") + "/" + platform.text("Architecture"));
+        List<PlatformView> platforms = spec.platforms();
+        if (platforms.size() == 1 && platforms.getFirst().hasArchitecture()) {
+            PlatformView platform = platforms.getFirst();
+            service.put(StackPlan.PLATFORM_KEY, platform.os() + "/" + platform.architecture());
         }
     }
 
     /// Writes a container spec's hosts, ulimits and security options to a compose service.
-    private static void addContainer(JsonObject container, ServiceView service) {
-        putConverted(
-                container.texts("Hosts"), service, "extra_hosts", host -> host.replaceFirst("^(\\S+) (\\S+)", "$2=$1"));
-        for (JsonObject limit : container.trees("Ulimits")) {
-            put(service, "ulimits." + limit.text("Name") + ".soft", limit.number("Soft"));
-            put(service, "ulimits." + limit.text("Name") + ".hard", limit.number("Hard"));
+    private static void addContainer(ContainerSpecView container, JsonObject service) {
+        putConverted(container.hosts(), service, "extra_hosts", host -> host.replaceFirst("^(\\S+) (\\S+)", "$2=$1"));
+        for (ContainerSpecView.Ulimit limit : container.ulimits()) {
+            put(service, "ulimits." + limit.name() + ".soft", limit.soft());
+            put(service, "ulimits." + limit.name() + ".hard", limit.hard());
         }
-        put(service, "security_opt", matchingKeywords(container.tree("Privileges"), """
+        put(service, "security_opt", matchingKeywords(container.privileges(), """
                 NoNewPrivileges=true=no-new-privileges:true Seccomp.Mode=unconfined=seccomp=unconfined
                 AppArmor.Mode=disabled=apparmor=unconfined AppArmor.Mode=default=apparmor=docker-default
                 SELinuxContext.Disable=true=label=disable"""));
@@ -170,7 +172,7 @@ final class ProjectWriter {
 
     /// Writes a spec's mode, labels, update settings and other `deploy` keys to a compose service, and also
     /// `depends_on` and the swap limit.
-    private void addDeploy(ServiceSpecView spec, ServiceView service) {
+    private void addDeploy(ServiceSpecView spec, JsonObject service) {
         Map.of("Global", "global", "GlobalJob", "global-job", "ReplicatedJob", "replicated-job")
                 .forEach((member, mode) -> put(service, "deploy.mode", spec.has("Mode." + member) ? mode : null));
         Map<String, String> labels = definitions.withoutStack(spec.labels());
@@ -182,18 +184,18 @@ final class ProjectWriter {
         copy(spec.updateConfig(), service, UPDATE_KEYS.replace("=", "=deploy.update_config."));
         copy(spec.rollbackConfig(), service, UPDATE_KEYS.replace("=", "=deploy.rollback_config."));
         putConverted(
-                spec.preferences(),
+                spec.taskTemplate().placement().preferences(),
                 service,
                 "deploy.placement.preferences",
-                preference -> Map.of("spread", preference.text("Spread.SpreadDescriptor")));
-        JsonObject resources = spec.resources();
+                preference -> Map.of("spread", preference.spreadOver()));
+        JsonObject resources = spec.taskTemplate().resources();
         putConverted(
-                resources.trees("Reservations.GenericResources"),
+                spec.taskTemplate().genericResources(),
                 service,
                 "deploy.resources.reservations.generic_resources",
                 resource -> Map.of(
                         "discrete_resource_spec",
-                        ComposeKeyWriter.of(resource.tree("DiscreteResourceSpec"), "Kind=kind Value=value")
+                        ComposeKeyWriter.of(resource.counted(), "Kind=kind Value=value")
                                 .map()));
         if (resources.at("SwapBytes") instanceof Long swap) {
             service.put("memswap_limit", swap < 0 ? swap : swap + resources.number("Limits.MemoryBytes"));
@@ -222,7 +224,7 @@ final class ProjectWriter {
                 VolumeOptions.Subpath=volume.subpath TmpfsOptions.SizeBytes=tmpfs.size TmpfsOptions.Mode=tmpfs.mode""");
         matchingKeywords(mount.bindOptions(), """
                 NonRecursive=true=disabled ReadOnlyNonRecursive=true=writable ReadOnlyForceRecursive=true=readonly""").forEach(word -> put(written, "bind.recursive", word));
-        Map<String, String> labels = new TreeMap<>(mount.strings(VOLUME_LABELS));
+        Map<String, String> labels = new TreeMap<>(mount.volumeLabels());
         if (mount.type().equals("volume") && mount.hasSource()) {
             Map<String, String> common = commonLabels(mount);
             if (definitions.isOfStack(common) || mount.hasDriverConfig()) {
@@ -238,11 +240,11 @@ final class ProjectWriter {
 
     /// Returns the labels that all mounts of this mount's volume have in common.
     private Map<String, String> commonLabels(MountView mount) {
-        Map<String, String> common = new TreeMap<>(mount.strings(VOLUME_LABELS));
+        Map<String, String> common = new TreeMap<>(mount.volumeLabels());
         for (ServiceView service : stack.services()) {
-            for (JsonObject other : service.trees("Spec." + CONTAINER + "Mounts")) {
-                if (other.text("Source").equals(mount.source())) {
-                    common.entrySet().retainAll(other.strings(VOLUME_LABELS).entrySet());
+            for (MountView other : service.spec().containerSpec().mounts()) {
+                if (other.source().equals(mount.source())) {
+                    common.entrySet().retainAll(other.volumeLabels().entrySet());
                 }
             }
         }
@@ -265,13 +267,13 @@ final class ProjectWriter {
     }
 
     /// Converts a service's secret or config reference to compose syntax, and declares the object as external.
-    private Object toComposeReference(ObjectKind kind, JsonObject reference) {
+    private Object toComposeReference(ObjectKind kind, ContainerSpecView.Reference reference) {
         JsonObject written = JsonObject.empty()
                 .put("source", definitions.defineExternal(kind.word() + "s", reference.text(kind.nameField())));
         put(written, "target", reference.at("File.Name"));
-        put(written, "uid", reference.text("File.UID").equals("0") ? null : reference.at("File.UID"));
-        put(written, "gid", reference.text("File.GID").equals("0") ? null : reference.at("File.GID"));
-        long mode = reference.number("File.Mode");
+        put(written, "uid", reference.fileUid().equals("0") ? null : reference.at("File.UID"));
+        put(written, "gid", reference.fileGid().equals("0") ? null : reference.at("File.GID"));
+        long mode = reference.fileMode();
         // The docker client takes only a number here, which a leading zero makes octal.
         put(written, "mode", mode == 0444 ? null : Scalar.ofPlain(new Place("", 1, 1), "0" + Long.toOctalString(mode)));
         return written.map();
@@ -280,12 +282,12 @@ final class ProjectWriter {
     /// Writes a spec's network attachments to a compose service.
     ///
     /// @param name the service's compose key, which is an implicit alias
-    private void addNetworks(ServiceSpecView spec, String name, ServiceView service) {
+    private void addNetworks(ServiceSpecView spec, String name, JsonObject service) {
         JsonObject attached = JsonObject.empty();
-        for (JsonObject attachment : spec.networks()) {
-            String target = attachment.text("Target");
+        for (TaskSpecView.Attachment attachment : spec.networks()) {
+            String target = attachment.target();
             JsonObject written = ComposeKeyWriter.of(attachment, "DriverOpts=driver_opts");
-            List<String> aliases = new ArrayList<>(attachment.texts("Aliases"));
+            List<String> aliases = new ArrayList<>(attachment.aliases());
             if (!NetworkSpec.PREDEFINED_DRIVERS.contains(target) && !aliases.remove(name)) {
                 written.put("use_service_name_alias", false);
             }
@@ -314,7 +316,7 @@ final class ProjectWriter {
     }
 
     /// Converts each element, and stores the list under a dotted compose key, unless empty.
-    private static <T> void putConverted(List<T> elements, ServiceView to, String key, Function<T, Object> converter) {
+    private static <T> void putConverted(List<T> elements, JsonObject to, String key, Function<T, Object> converter) {
         put(to, key, elements.stream().map(converter).toList());
     }
 }

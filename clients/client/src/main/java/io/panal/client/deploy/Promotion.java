@@ -2,11 +2,9 @@ package io.panal.client.deploy;
 
 import io.panal.api.model.ReleaseSource;
 import io.panal.api.model.StackRecord;
-import io.panal.api.request.Operation;
 import io.panal.api.text.ImageNames;
 import io.panal.api.text.StackImageNames;
 import io.panal.client.deploy.ImagePinning.ChosenImage;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.view.ReleaseView;
@@ -35,8 +33,7 @@ public record Promotion(ClientSession session, String source, ReleaseView tested
     ///
     /// @param number the release's number; empty for the newest one, which must have succeeded
     public static Promotion of(ClientSession session, String source, String number) throws CommandFailure, IOException {
-        List<ReleaseView> releases = ReleaseView.listOf(
-                session.engine().get(Operation.STACK_RELEASES, source).trees("Releases"));
+        List<ReleaseView> releases = session.engine().releases(source).releases();
         ReleaseView chosen = releases.stream()
                 .filter(release -> number.isEmpty() || number.equals(Long.toString(release.releaseNumber())))
                 .findFirst()
@@ -55,11 +52,11 @@ public record Promotion(ClientSession session, String source, ReleaseView tested
     /// Returns what the new release records: the tested commit, its origin, and the user's message, if any.
     public ReleaseSource describe(String message) {
         String origin = "promoted from %s %d".formatted(source, tested.releaseNumber());
-        JsonObject commit = tested.source();
+        ReleaseView.Source commit = tested.source();
         return new ReleaseSource(
-                commit.text("Commit"),
-                commit.text("Subject"),
-                commit.isTrue("Dirty"),
+                commit.commit(),
+                commit.subject(),
+                commit.isDirty(),
                 message.isEmpty() ? origin : origin + ": " + message);
     }
 
@@ -107,7 +104,7 @@ public record Promotion(ClientSession session, String source, ReleaseView tested
         return spec -> {
             ChosenImage image = images.get(spec.name());
             if (image != null && !image.reference().equals(spec.image())) {
-                spec.containerSpec().tree("Labels").map().remove(StackImageNames.PROMOTED_LABEL);
+                spec.containerSpec().labelsObject().map().remove(StackImageNames.PROMOTED_LABEL);
                 image.applyTo(spec);
             }
         };
@@ -116,7 +113,7 @@ public record Promotion(ClientSession session, String source, ReleaseView tested
     private static Receiver toReceiver(ServiceSpecView spec, String stack) {
         boolean isBuilt = isBuilt(spec, stack)
                 || spec.image().startsWith(StackImageNames.DOMAIN + "/")
-                || spec.containerSpec().strings("Labels").containsKey(StackImageNames.PROMOTED_LABEL);
+                || spec.containerSpec().labels().containsKey(StackImageNames.PROMOTED_LABEL);
         return new Receiver(
                 spec.name(),
                 spec.labels().getOrDefault(StackPlan.IMAGE_LABEL, ImageNames.withoutDigest(spec.image())),

@@ -356,7 +356,7 @@ public final class Rollout {
         if (isJob || !changed.contains(name)) {
             return true;
         }
-        long monitor = service.monitorNanos();
+        long monitor = service.spec().updateConfig().monitorNanos();
         Duration period = monitor == 0 ? DEFAULT_MONITOR_PERIOD : Duration.ofNanos(monitor);
         if (period.compareTo(ROUTE_MONITOR_MIN) < 0 && hasRoutes(service)) {
             period = ROUTE_MONITOR_MIN;

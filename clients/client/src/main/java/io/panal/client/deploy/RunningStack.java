@@ -10,7 +10,6 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.Redaction;
 import io.panal.client.view.NetworkView;
-import io.panal.client.view.ReleaseView;
 import io.panal.client.view.SecretView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
@@ -48,7 +47,7 @@ public record RunningStack(
                         .sorted(Comparator.comparing(service -> service.name()))
                         .toList(),
                 SecretView.listOf(engine.list(CurrentStack.listRequest(Operation.SECRET_LIST, name))),
-                StoredComposeFile.findAll(configs),
+                StoredComposeFile.findAll(SecretView.listOf(configs)),
                 StackSettings.findVariables(configs));
     }
 
@@ -58,10 +57,7 @@ public record RunningStack(
             return Optional.empty();
         }
         try {
-            return StoredComposeFile.findInEffect(
-                    files,
-                    ReleaseView.listOf(
-                            engine.get(Operation.STACK_RELEASES, name).trees("Releases")));
+            return StoredComposeFile.findInEffect(files, engine.releases(name).releases());
         } catch (RefusedException refused) {
             // Docker records no releases.
             if (refused.isNotFound()) {
@@ -96,8 +92,8 @@ public record RunningStack(
     /// Returns the name of the secret's version that a service uses, or else of the newest version.
     public Optional<String> versionOfSecret(String plainName) {
         List<String> used = services.stream()
-                .flatMap(service -> service.secrets().stream())
-                .map(reference -> reference.text("SecretID"))
+                .flatMap(service -> service.spec().secrets().stream())
+                .map(reference -> reference.secretId())
                 .toList();
         return secrets.stream()
                 .filter(secret -> FileVersions.baseName(secret).equals(plainName))

@@ -60,7 +60,8 @@ record StackChanges(
     static void resolveReferences(ServiceSpecView spec, CurrentStack present, FileVersions versions) {
         ServiceView currentService = present.services().getOrDefault(spec.name(), ServiceView.none());
         long retries = currentService.hasFailed() ? 1 : 0;
-        spec.make("TaskTemplate").put("ForceUpdate", currentService.forceUpdate() + retries);
+        spec.make("TaskTemplate")
+                .put("ForceUpdate", currentService.spec().taskTemplate().forceUpdate() + retries);
         VolumeRenewals.preserve(spec, currentService.spec());
         LabelledSecrets.resolveVersions(spec, versions.of(ObjectKind.SECRET));
         for (ObjectKind kind : ObjectKind.FILES) {

@@ -432,12 +432,10 @@ public final class StackDeployment {
         for (DeploymentStep step : now.changes().services()) {
             if (step instanceof DeploymentStep.Update update) {
                 String name = update.spec().name();
-                JsonObject before = first.services().getOrDefault(name, ServiceView.none());
+                ServiceView before = first.services().getOrDefault(name, ServiceView.none());
                 JsonObject previous = before.map().isEmpty()
                         ? before
-                        : CanonicalSpec.of(
-                                new ServiceSpecView(before.tree("Spec")),
-                                now.present().networks());
+                        : CanonicalSpec.of(before.spec(), now.present().networks());
                 if (!previous.equals(update.previous())) {
                     throw concurrentChangeError(update.service(), previous, update.previous(), session);
                 }

@@ -85,7 +85,7 @@ public record StackPatch(ClientSession session, String stack, ReleaseSource sour
         // A service that waits for a job, such as a migration, must find the job's new run.
         services.sort(
                 Comparator.comparing((ServiceView service) -> service.labels().containsKey(Label.DEPENDS_ON.key()))
-                        .thenComparing(service -> !service.spec().mode().has("ReplicatedJob")));
+                        .thenComparing(service -> !service.spec().mode().isReplicatedJob()));
         for (ServiceView service : services) {
             ServiceSpecView spec = service.spec().copy();
             change.accept(spec);
@@ -99,7 +99,7 @@ public record StackPatch(ClientSession session, String stack, ReleaseSource sour
                                                 RequestPath.of(Operation.SERVICE_UPDATE, service.id()),
                                                 deployment,
                                                 source)
-                                        .with("version", service.number("Version.Index"))
+                                        .with("version", service.version())
                                         .with("registryAuthFrom", "spec")
                                         .with("companions", ","),
                                 spec.map());

@@ -24,7 +24,7 @@ record StackProgress(Map<String, ServiceView> services, Map<String, ProgressStat
             if (!standing.failure().isEmpty()) {
                 return true;
             }
-            at = services.getOrDefault(at, ServiceView.none()).waitsFor();
+            at = services.getOrDefault(at, ServiceView.none()).serviceStatus().waitsFor();
         }
         return false;
     }

@@ -77,7 +77,7 @@ public final class StackSettings {
         secrets.stream()
                 .map(SecretView::new)
                 .filter(secret -> secret.labels().containsKey(Label.STORED.key()))
-                .sorted(Comparator.comparing(secret -> secret.time("CreatedAt")))
+                .sorted(Comparator.comparing(secret -> secret.creationTime()))
                 .forEachOrdered(secret -> newest.put(FileVersions.baseName(secret), secret));
         return newest;
     }
@@ -144,7 +144,7 @@ public final class StackSettings {
                                     Map.of(CurrentStack.LABEL, stack, Label.STACK_SETTING.key(), setting.word()),
                                     "Data",
                                     Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))))
-                    .text("ID");
+                    .id();
         } catch (RefusedException refused) {
             if (refused.status() == 409) {
                 throw overtaken(setting);

@@ -34,9 +34,9 @@ public record StoredComposeFile(long number, String text, String variables, Stri
     private static final int KEPT_MAX = 5;
 
     /// Returns the compose files among a stack's configs, the newest first.
-    static List<StoredComposeFile> findAll(List<JsonObject> configs) throws IOException {
+    static List<StoredComposeFile> findAll(List<SecretView> configs) throws IOException {
         List<StoredComposeFile> files = new ArrayList<>();
-        for (SecretView config : SecretView.listOf(configs)) {
+        for (SecretView config : configs) {
             if (isComposeFile(config)) {
                 JsonObject content = JsonObject.of(Json.read(Base64.getDecoder().decode(config.data())));
                 files.add(new StoredComposeFile(
@@ -75,7 +75,7 @@ public record StoredComposeFile(long number, String text, String variables, Stri
     }
 
     private boolean isAfter(ReleaseView release) {
-        return Instant.parse(createdAt).isAfter(release.time("CreatedAt"));
+        return Instant.parse(createdAt).isAfter(release.creationTime());
     }
 
     /// Stores this compose file as a swarm config, and deletes the stack's oldest files.
@@ -87,7 +87,7 @@ public record StoredComposeFile(long number, String text, String variables, Stri
                 stack.length() <= STACK_NAME_LENGTH_MAX ? stack : "%.31s-%.8s".formatted(stack, Hashes.hex(stack));
         byte[] content =
                 Json.plain(Map.of("File", text, "Variables", variables)).getBytes(StandardCharsets.UTF_8);
-        List<JsonObject> previous = listConfigs(engine, stack);
+        List<SecretView> previous = listConfigs(engine, stack);
         if (previous.stream().anyMatch(config -> numberOf(config) >= number)) {
             return false;
         }
@@ -104,29 +104,29 @@ public record StoredComposeFile(long number, String text, String variables, Stri
             }
             throw refused;
         }
-        for (JsonObject config : previous) {
+        for (SecretView config : previous) {
             if (numberOf(config) <= number - KEPT_MAX && numberOf(config) != spared) {
-                engine.delete(Operation.CONFIG_REMOVE, config.text("ID"));
+                engine.delete(Operation.CONFIG_REMOVE, config.id());
             }
         }
         return true;
     }
 
     /// Returns whether a swarm config holds a compose file that the dashboard stored.
-    static boolean isComposeFile(JsonObject config) {
+    static boolean isComposeFile(SecretView config) {
         return numberOf(config) > 0;
     }
 
     /// Fetches the swarm configs that hold a stack's stored compose files.
-    private static List<JsonObject> listConfigs(EngineClient engine, String stack) throws IOException {
-        return engine.list(CurrentStack.listRequest(Operation.CONFIG_LIST, stack)).stream()
+    private static List<SecretView> listConfigs(EngineClient engine, String stack) throws IOException {
+        return SecretView.listOf(engine.list(CurrentStack.listRequest(Operation.CONFIG_LIST, stack))).stream()
                 .filter(StoredComposeFile::isComposeFile)
                 .toList();
     }
 
     /// Returns the sequence number of the compose file stored in a config; zero for other configs.
-    private static long numberOf(JsonObject config) {
-        String number = config.strings("Spec.Labels").getOrDefault(Label.STACK_FILE.key(), "");
+    private static long numberOf(SecretView config) {
+        String number = config.spec().labels().getOrDefault(Label.STACK_FILE.key(), "");
         return number.matches("[0-9]{1,9}") ? Long.parseLong(number) : 0;
     }
 }

@@ -6,6 +6,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.SecretView;
 import io.panal.client.view.ServiceSpecView;
 import java.io.IOException;
@@ -53,7 +54,7 @@ public record StoredSecrets(ClientSession session, String stack) {
 
     private SecretView create(String name, RequestPath path, String data) throws CommandFailure, IOException {
         JsonObject spec = listVersions(name).stream()
-                .max(Comparator.comparing(secret -> secret.time("CreatedAt")))
+                .max(Comparator.comparing(secret -> secret.creationTime()))
                 .map(secret -> secret.spec().copy())
                 .orElseGet(JsonObject::empty);
         spec.put(
@@ -66,7 +67,7 @@ public record StoredSecrets(ClientSession session, String stack) {
                 .put(CurrentStack.LABEL, stack)
                 .put(Label.VERSION_OF.key(), name)
                 .put(Label.STORED.key(), "true");
-        String id = session.engine().post(path, spec.map()).text("ID");
+        String id = session.engine().post(path, spec.map()).id();
         return new SecretView(session.engine().get(Operation.SECRET_INSPECT, id));
     }
 
@@ -86,8 +87,8 @@ public record StoredSecrets(ClientSession session, String stack) {
     public Consumer<ServiceSpecView> switchTo(String name, SecretView version) throws CommandFailure, IOException {
         Set<String> versions = listVersions(name).stream().map(SecretView::name).collect(Collectors.toSet());
         return spec -> {
-            for (JsonObject reference : spec.secrets()) {
-                if (versions.contains(reference.text("SecretName"))) {
+            for (ContainerSpecView.Reference reference : spec.secrets()) {
+                if (versions.contains(reference.secretName())) {
                     reference.put("SecretName", version.name()).put("SecretID", version.id());
                 }
             }

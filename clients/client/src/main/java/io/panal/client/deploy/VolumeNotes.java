@@ -106,7 +106,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
     /// data.
     private void checkMount(DeploymentStep step, VolumeUse use, Swarm swarm) {
         VolumeView volume = swarm.volumes().get(use.name());
-        if (use.isExclusive() && step.spec().updateOrder().equals("start-first")) {
+        if (use.isExclusive() && step.spec().updateConfig().order().equals("start-first")) {
             warn(step, "is updated stop-first, not start-first: two tasks would write to volume " + use.name());
         }
         if (volume == null) {

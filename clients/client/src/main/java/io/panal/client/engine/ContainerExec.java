@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.panal.api.request.Operation;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
-import io.panal.client.view.ServiceSpecView;
+import io.panal.client.view.ExecutionView;
 import io.panal.kernel.system.Interrupts;
 import java.io.Closeable;
 import java.io.IOException;
@@ -44,7 +44,7 @@ public final class ContainerExec implements Closeable {
                                 .put("AttachStdout", true)
                                 .put("AttachStderr", true)
                                 .map())
-                .text("Id");
+                .id();
         this.streams = connection.upgrade(
                 "/v" + version + RequestPath.of(Operation.EXEC_START, id),
                 Json.compact(Map.of("Tty", spec.isTrue("Tty"))).getBytes(UTF_8));
@@ -54,7 +54,7 @@ public final class ContainerExec implements Closeable {
     ///
     /// @param container the name or ID of a container or task
     /// @param spec the body of the API's request that creates an exec instance
-    public static ContainerExec start(DaemonAddress daemon, String container, ServiceSpecView spec) throws IOException {
+    public static ContainerExec start(DaemonAddress daemon, String container, JsonObject spec) throws IOException {
         var connection = new HttpConnection(daemon);
         try {
             return new ContainerExec(daemon, connection, container, spec);
@@ -94,9 +94,9 @@ public final class ContainerExec implements Closeable {
     public int awaitExitCode() throws IOException {
         try (EngineClient engine = connect()) {
             for (int poll = 0; poll < EXIT_POLLS_MAX; poll++) {
-                JsonObject state = engine.get(Operation.EXEC_INSPECT, id);
-                if (!state.isTrue("Running") && state.has("ExitCode")) {
-                    return (int) state.number("ExitCode");
+                ExecutionView state = new ExecutionView(engine.get(Operation.EXEC_INSPECT, id));
+                if (!state.isRunning() && state.hasExitCode()) {
+                    return (int) state.exitCode();
                 }
                 Thread.sleep(EXIT_POLL_INTERVAL);
             }

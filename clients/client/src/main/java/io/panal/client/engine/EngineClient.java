@@ -3,6 +3,10 @@ package io.panal.client.engine;
 import io.panal.api.request.Operation;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.InfoView;
+import io.panal.client.view.ReleasesView;
+import io.panal.client.view.ResultView;
+import io.panal.client.view.SwarmView;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -88,6 +92,26 @@ public final class EngineClient implements AutoCloseable {
         }
     }
 
+    /// Fetches what the daemon knows about itself and its host.
+    public InfoView info() throws IOException {
+        return new InfoView(get(Operation.SYSTEM_INFO));
+    }
+
+    /// Fetches the swarm's settings from a manager.
+    public SwarmView swarm() throws IOException {
+        return new SwarmView(get(Operation.SWARM_INSPECT));
+    }
+
+    /// Fetches the key that unlocks a restarted manager; empty unless the swarm is autolocked.
+    public String unlockKey() throws IOException {
+        return get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey");
+    }
+
+    /// Fetches a stack's releases.
+    public ReleasesView releases(String stack) throws IOException {
+        return new ReleasesView(get(Operation.STACK_RELEASES, stack));
+    }
+
     /// Sends a GET request without parameters, and returns the JSON object.
     public JsonObject get(Operation operation) throws IOException {
         return get(RequestPath.of(operation));
@@ -123,25 +147,26 @@ public final class EngineClient implements AutoCloseable {
     }
 
     /// Posts a JSON body, or no body for null, to a path without parameters, and returns the response object.
-    public JsonObject post(Operation operation, @Nullable Object body) throws IOException {
+    public ResultView post(Operation operation, @Nullable Object body) throws IOException {
         return post(RequestPath.of(operation), body);
     }
 
     /// Posts a JSON body, or no body for null, and returns the response object. An empty response yields an empty
     /// object.
-    public JsonObject post(RequestPath path, @Nullable Object body) throws IOException {
+    public ResultView post(RequestPath path, @Nullable Object body) throws IOException {
         return post(path, body, "");
     }
 
     /// Posts a JSON body with extra headers, and returns the response object.
     ///
     /// @param headers the additional header lines, each ending with CRLF
-    public JsonObject post(RequestPath path, @Nullable Object body, String headers) throws IOException {
+    public ResultView post(RequestPath path, @Nullable Object body, String headers) throws IOException {
         if (body == null) {
-            return JsonObject.of(json(send("POST", path, headers, EMPTY)));
+            return new ResultView(JsonObject.of(json(send("POST", path, headers, EMPTY))));
         }
         byte[] bytes = Json.compact(body).getBytes(StandardCharsets.UTF_8);
-        return JsonObject.of(json(send("POST", path, "Content-Type: application/json\r\n" + headers, bytes)));
+        return new ResultView(
+                JsonObject.of(json(send("POST", path, "Content-Type: application/json\r\n" + headers, bytes))));
     }
 
     /// Posts a JSON body, and returns a response that is a JSON string, such as a node's ID.

@@ -2,7 +2,7 @@ package io.panal.client.engine;
 
 import io.panal.api.request.Operation;
 import io.panal.api.text.StackPatterns;
-import io.panal.client.json.JsonObject;
+import io.panal.client.view.UserView;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -42,13 +42,13 @@ public record OwnRights(
 
     private static OwnRights read(EngineClient engine, RequestPath path) throws IOException {
         try {
-            JsonObject identity = engine.get(path);
+            UserView identity = new UserView(engine.get(path));
             return new OwnRights(
-                    identity.text("Name"),
-                    identity.isTrue("Rights.Admin"),
-                    identity.texts("Rights.Deploy"),
-                    identity.texts("Rights.Grants.Features"),
-                    identity.strings("Locked"));
+                    identity.name(),
+                    identity.rights().isAdmin(),
+                    identity.rights().deploy(),
+                    identity.rights().features(),
+                    identity.locked());
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 return new OwnRights("", true, List.of(), List.of(), Map.of());

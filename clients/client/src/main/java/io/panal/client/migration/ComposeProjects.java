@@ -5,6 +5,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ContainerView;
 import io.panal.client.view.VolumeView;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -62,8 +63,9 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
                 .filter(container -> container.project().equals(project))
                 .anyMatch(container -> !container
                         .json()
-                        .text("State.StartedAt")
-                        .equals(withRecordedState(container).json().text("State.StartedAt")));
+                        .state()
+                        .startedAt()
+                        .equals(withRecordedState(container).json().state().startedAt()));
     }
 
     /// Returns the projects' Docker containers, with the state that each container had before the move to Panal.
@@ -77,7 +79,7 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
     /// Returns the container's description as it was saved for the project's migration to Panal. Only the state,
     /// network settings and restart policy come from the saved record, if there is a record.
     private PlainContainer withRecordedState(PlainContainer container) {
-        JsonObject json = container.json().copy();
+        ContainerView json = new ContainerView(container.json().copy());
         for (JsonObject entry : recordOf(container.project()).trees("Containers")) {
             if (entry.text("Name").equals(container.name())) {
                 json.put("State", entry.at("State")).put("NetworkSettings", entry.at("NetworkSettings"));
@@ -119,8 +121,8 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
     void writeRecord(EngineClient docker, String project) throws IOException {
         List<Object> entries = new ArrayList<>();
         for (PlainContainer container : originals(Set.of(project))) {
-            JsonObject json = container.json();
-            json.tree("State.Health").map().remove("Log");
+            ContainerView json = container.json();
+            json.state().health().map().remove("Log");
             entries.add(JsonObject.empty()
                     .put("Name", container.name())
                     .put("State", json.at("State"))

@@ -1,6 +1,8 @@
 package io.panal.client.migration;
 
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ContainerView;
+import io.panal.client.view.MountView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +28,8 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
     /// @param renumbered the names of the networks that get another subnet in Panal
     static ContainerPlan of(
             PlainContainer original, List<PlainContainer> moving, Set<String> renumbered, Findings findings) {
-        JsonObject request = original.json().tree("Config").copy();
-        request.put("HostConfig", original.json().tree("HostConfig").copy());
+        JsonObject request = original.json().config().copy();
+        request.put("HostConfig", original.json().hostConfig().copy());
         // Always send a list, even if empty: otherwise the image's entry point would apply again.
         request.put("Entrypoint", request.texts("Entrypoint"));
         request.make("Labels").put(ORIGIN_LABEL, original.id());
@@ -40,26 +42,25 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
     }
 
     /// Returns the mutable `HostConfig` of the container's create request.
-    private JsonObject hostConfig() {
-        return request.tree("HostConfig");
+    private ContainerView.HostConfig hostConfig() {
+        return new ContainerView.HostConfig(request.tree("HostConfig"));
     }
 
     /// Writes an explicit source for each volume and bind mount into the create request, including anonymous
     /// volumes and mounts inherited through `volumes_from`.
     private void translateMounts(Findings findings) {
         List<String> binds = new ArrayList<>();
-        for (JsonObject mount : original.mounts()) {
-            if (!mount.text("Type").matches("volume|bind")) {
+        for (ContainerView.MountPoint mount : original.mounts()) {
+            if (!mount.type().matches("volume|bind")) {
                 continue;
             }
-            String target = mount.text("Destination");
+            String target = mount.destination();
             // A new container would fill a volume that the application has emptied, unless it has `nocopy`.
-            boolean isVolume = mount.text("Type").equals("volume");
-            String source = isVolume
-                    ? mount.text("Name")
-                    : ServicePlan.redirectSource(mount.text("Source"), original.subject(), findings);
-            Optional<JsonObject> declared = hostConfig().trees("Mounts").stream()
-                    .filter(other -> Path.of(other.text("Target")).equals(Path.of(target)))
+            boolean isVolume = mount.type().equals("volume");
+            String source =
+                    isVolume ? mount.name() : ServicePlan.redirectSource(mount.source(), original.subject(), findings);
+            Optional<MountView> declared = hostConfig().mounts().stream()
+                    .filter(other -> Path.of(other.target()).equals(Path.of(target)))
                     .findFirst();
             if (declared.isPresent()) {
                 declared.get().put("Source", source);
@@ -67,13 +68,12 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
                     declared.get().make("VolumeOptions").put("NoCopy", true);
                 }
             } else {
-                List<String> options =
-                        new ArrayList<>(List.of(mount.text("Mode").split(",", -1)));
+                List<String> options = new ArrayList<>(List.of(mount.mode().split(",", -1)));
                 options.removeAll(List.of("", "ro", "rw", "nocopy"));
                 if (isVolume) {
                     options.add("nocopy");
                 }
-                options.addFirst(mount.isTrue("RW") ? "rw" : "ro");
+                options.addFirst(mount.isWritable() ? "rw" : "ro");
                 binds.add(String.join(":", source, target, String.join(",", options)));
             }
         }
@@ -100,9 +100,9 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
                             hostConfig().put(mode, "container:" + owner.get().name()));
         }
         // `inspect` shows inherited values, which a request must not have.
-        if (hostConfig().text("NetworkMode").startsWith("container:")) {
+        if (hostConfig().networkMode().startsWith("container:")) {
             request.put("Hostname", "").put("Domainname", "").put("ExposedPorts", Map.of());
-        } else if (hostConfig().text("UTSMode").equals("host")) {
+        } else if (hostConfig().utsMode().equals("host")) {
             request.put("Hostname", "");
         }
     }
@@ -112,7 +112,7 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
     private void translateEndpoints(Set<String> renumbered, Findings findings) {
         for (String network : original.networks()) {
             JsonObject endpoint = original.endpoint(network).copy();
-            if (hostConfig().text("NetworkMode").equals(endpoint.text("NetworkID"))) {
+            if (hostConfig().networkMode().equals(endpoint.text("NetworkID"))) {
                 hostConfig().put("NetworkMode", network);
             }
             if (renumbered.contains(network)) {
@@ -129,7 +129,7 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
     /// Writes the host ports that Docker allocated dynamically into the create request, so that the container
     /// keeps the same ports in Panal.
     private void keepAllocatedPorts() {
-        JsonObject bindings = hostConfig().tree("PortBindings");
+        JsonObject bindings = hostConfig().portBindings();
         for (String port : bindings.map().keySet()) {
             List<String> chosen = new ArrayList<>(original.json().trees("NetworkSettings.Ports." + port).stream()
                     .map(binding -> binding.text("HostPort"))

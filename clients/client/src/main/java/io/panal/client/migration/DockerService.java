@@ -84,7 +84,7 @@ record DockerService(ServiceView object, List<TaskView> tasks) {
     }
 
     List<MountView> mounts() {
-        return object.mounts();
+        return object.spec().mounts();
     }
 
     boolean isGlobal() {
@@ -106,7 +106,7 @@ record DockerService(ServiceView object, List<TaskView> tasks) {
     boolean isJob() {
         var docker = new DockerConditions(_ -> TaskFacts.NodeState.UP, Instant.EPOCH);
         boolean hasEnded = docker.derive(object, tasks, _ -> true).serving().finished() > 0
-                || (object.restartCondition().equals("none")
+                || (object.spec().taskTemplate().restartPolicyCondition().equals("none")
                         && !tasks.isEmpty()
                         && desiredSlots().isEmpty());
         return object.hasJobStatus() || (!isMarked() && !isRunning() && !isScaledToZero() && hasEnded);
@@ -174,7 +174,7 @@ record DockerService(ServiceView object, List<TaskView> tasks) {
     }
 
     /// Returns a copy of the spec from before the migration's stop, with the ports that Docker has assigned.
-    JsonObject originalSpec() throws IOException {
+    ServiceSpecView originalSpec() throws IOException {
         ServiceSpecView spec = ChosenPorts.specWithAssignedPorts(object);
         if (isMarked()) {
             spec.put("EndpointSpec", readMoveLabel().at("EndpointSpec"))
@@ -188,7 +188,7 @@ record DockerService(ServiceView object, List<TaskView> tasks) {
     /// Returns the spec that stops all tasks and releases the ports, with the original settings saved in the
     /// migration label.
     ServiceSpecView stoppedSpec(TaskLocations locations) throws IOException {
-        ServiceSpecView spec = addMoveLabel(new ServiceSpecView(originalSpec()), locations, "stop-first");
+        ServiceSpecView spec = addMoveLabel(originalSpec(), locations, "stop-first");
         spec.endpointSpec().map().remove("Ports");
         Placements.add(spec, STOP_CONSTRAINT);
         return spec;

@@ -7,6 +7,8 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ImageView;
+import io.panal.client.view.ProgressView;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -33,10 +35,10 @@ record ImageCopies(MigrationSwarms swarms) {
     }
 
     /// Inspects an image in a daemon's local store; empty if the image is missing.
-    static Optional<JsonObject> find(EngineClient engine, String image) throws IOException {
+    static Optional<ImageView> find(EngineClient engine, String image) throws IOException {
         try {
-            return Optional.of(
-                    engine.get(RequestPath.of(Operation.IMAGE_INSPECT, image).with("manifests", true)));
+            return Optional.of(new ImageView(
+                    engine.get(RequestPath.of(Operation.IMAGE_INSPECT, image).with("manifests", true))));
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 return Optional.empty();
@@ -60,13 +62,13 @@ record ImageCopies(MigrationSwarms swarms) {
             return image;
         }
         return find(swarms.panal(), alias(image))
-                .map(copy -> alias(image) + "@" + copy.text("Descriptor.digest"))
+                .map(copy -> alias(image) + "@" + copy.digest())
                 .orElse(image);
     }
 
     /// Inspects an image in this server's Docker, under the original name or the `moved-` alias.
-    private Optional<JsonObject> findInDocker(String image) throws IOException {
-        Optional<JsonObject> found = find(swarms.docker(), image);
+    private Optional<ImageView> findInDocker(String image) throws IOException {
+        Optional<ImageView> found = find(swarms.docker(), image);
         return found.isPresent() ? found : find(swarms.docker(), alias(image));
     }
 
@@ -94,7 +96,7 @@ record ImageCopies(MigrationSwarms swarms) {
 
     /// Returns the layers and config fields by which images are compared, because Docker's two image stores give
     /// the same image different IDs.
-    private static List<List<String>> comparableFields(JsonObject image) {
+    private static List<List<String>> comparableFields(ImageView image) {
         return Stream.of("RootFS.Layers", "Config.Env", "Config.Entrypoint", "Config.Cmd")
                 .map(image::texts)
                 .toList();
@@ -143,7 +145,7 @@ record ImageCopies(MigrationSwarms swarms) {
     void copy(String image) throws IOException {
         String id = findInDocker(image)
                 .orElseThrow(() -> new IOException("Docker no longer has it"))
-                .text("Id");
+                .id();
         copyAs(id, image);
     }
 
@@ -151,17 +153,17 @@ record ImageCopies(MigrationSwarms swarms) {
     ///
     /// A tag is kept on two conditions: the tag still names this image in Docker, and names no other image in
     /// Panal. Otherwise returns an alias derived from the image ID.
-    String chooseName(String reference, JsonObject image) throws IOException {
+    String chooseName(String reference, ImageView image) throws IOException {
         boolean isTag = !ImageNames.hasDigest(reference) && !reference.matches("(sha256:)?[0-9a-f]{12,}");
         boolean isCurrent = find(swarms.docker(), reference)
-                .filter(tagged -> tagged.text("Id").equals(image.text("Id")))
+                .filter(tagged -> tagged.id().equals(image.id()))
                 .isPresent();
         boolean isTaken = find(swarms.panal(), reference)
                 .filter(copy -> !comparableFields(copy).equals(comparableFields(image)))
                 .isPresent();
         return (isTag && isCurrent && !isTaken)
                 ? reference
-                : alias(ImageNames.repository(reference) + "@" + image.text("Id"));
+                : alias(ImageNames.repository(reference) + "@" + image.id());
     }
 
     /// Streams the image with this id from Docker to Panal, and tags the copy as `image`, or with an alias if that
@@ -189,11 +191,11 @@ record ImageCopies(MigrationSwarms swarms) {
         try (progress;
                 Json.Sequence lines = Json.sequence(progress)) {
             for (Object line = lines.next(); line != null; line = lines.next()) {
-                JsonObject message = JsonObject.of(line);
-                if (message.has("errorDetail")) {
-                    throw new IOException(message.text("errorDetail.message"));
+                ProgressView message = new ProgressView(JsonObject.of(line));
+                if (message.hasErrorDetail()) {
+                    throw new IOException(message.errorMessage());
                 }
-                last = message.has("stream") ? message.text("stream").strip() : last;
+                last = message.hasStream() ? message.stream().strip() : last;
             }
         }
         return last;

@@ -73,7 +73,7 @@ final class ImageProbes {
                     job.put("Name", "panal-fetch-" + plan.service().id());
                     String login = swarms.registryAuthHeader(plan.service().image());
                     RequestPath path = RequestPath.of(Operation.SERVICE_CREATE);
-                    probes.put(swarms.panal().post(path, job.map(), login).text("ID"), plan);
+                    probes.put(swarms.panal().post(path, job.map(), login).id(), plan);
                 }
             }
             await(probes, timeout);
@@ -91,7 +91,7 @@ final class ImageProbes {
         job.make("TaskTemplate")
                 .put("RestartPolicy", Map.of("Condition", "none"))
                 .make("ContainerSpec")
-                .put("Image", plan.containerSpec().text("Image"))
+                .put("Image", plan.containerSpec().image())
                 .put("Command", List.of("/dev/null/only-fetch-the-image"));
         job.make("TaskTemplate.Placement").put("Platforms", plan.spec().at("TaskTemplate.Placement.Platforms"));
         Placements.replace(new ServiceSpecView(job), Placements.constraints(plan.spec()).stream());

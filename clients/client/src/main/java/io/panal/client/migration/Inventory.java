@@ -8,9 +8,11 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.view.NetworkView;
 import io.panal.client.view.NodeView;
+import io.panal.client.view.SecretView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import io.panal.client.view.SwarmView;
+import io.panal.client.view.TaskSpecView;
 import io.panal.client.view.TaskView;
 import java.io.IOException;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// A snapshot of the objects of one swarm, keyed by name.
@@ -29,10 +32,10 @@ record Inventory(
         List<NodeView> nodes,
         Map<String, ServiceView> services,
         Map<String, List<TaskView>> tasks,
-        Map<String, JsonObject> networks,
+        Map<String, NetworkView> networks,
         Map<String, String> networkNames,
-        Map<String, JsonObject> secrets,
-        Map<String, JsonObject> configs) {
+        Map<String, SecretView> secrets,
+        Map<String, SecretView> configs) {
     /// The label of the short-lived helper services and containers that migration commands create.
     static final String TEMPORARY_LABEL = "panal.migration.temporary";
 
@@ -40,30 +43,30 @@ record Inventory(
     /// services.
     static Inventory read(EngineClient engine) throws IOException {
         Map<String, ServiceView> services =
-                byName(ServiceView.listOf(engine.list(Operation.SERVICE_LIST)), "Spec.Name");
+                byName(ServiceView.listOf(engine.list(Operation.SERVICE_LIST)), ServiceView::name);
         services.values().removeIf(service -> service.labels().containsKey(TEMPORARY_LABEL));
-        List<JsonObject> networks =
-                engine.list(RequestPath.of(Operation.NETWORK_LIST).filter("scope", "swarm"));
+        List<NetworkView> networks = NetworkView.listOf(
+                engine.list(RequestPath.of(Operation.NETWORK_LIST).filter("scope", "swarm")));
         Map<String, String> names = new TreeMap<>();
-        networks.forEach(network -> names.put(network.text("Id"), network.text("Name")));
+        networks.forEach(network -> names.put(network.id(), network.name()));
         for (ServiceView service : services.values()) {
-            for (JsonObject attachment : attachments(service.spec())) {
-                String id = attachment.text("Target");
+            for (TaskSpecView.Attachment attachment : attachments(service.spec())) {
+                String id = attachment.target();
                 if (!names.containsKey(id)) {
                     names.put(id, new NetworkView(engine.get(Operation.NETWORK_INSPECT, id)).name());
                 }
             }
         }
         return new Inventory(
-                new SwarmView(engine.get(Operation.SWARM_INSPECT)),
+                engine.swarm(),
                 NodeView.listOf(engine.list(Operation.NODE_LIST)),
                 services,
                 TaskView.listOf(engine.list(Operation.TASK_LIST)).stream()
                         .collect(Collectors.groupingBy(task -> task.serviceId())),
-                byName(networks, "Name"),
+                byName(networks, NetworkView::name),
                 names,
-                byName(engine.list(Operation.SECRET_LIST), "Spec.Name"),
-                byName(engine.list(Operation.CONFIG_LIST), "Spec.Name"));
+                byName(SecretView.listOf(engine.list(Operation.SECRET_LIST)), SecretView::name),
+                byName(SecretView.listOf(engine.list(Operation.CONFIG_LIST)), SecretView::name));
     }
 
     /// Inspects an object, such as a container or network, by name or id. Returns empty if the engine responds
@@ -80,16 +83,16 @@ record Inventory(
     }
 
     /// Indexes objects by the name at a JSON path.
-    private static <T extends JsonObject> Map<String, T> byName(List<T> objects, String path) {
+    private static <T> Map<String, T> byName(List<T> objects, Function<T, String> name) {
         Map<String, T> named = new TreeMap<>();
-        objects.forEach(object -> named.put(object.text(path), object));
+        objects.forEach(object -> named.put(name.apply(object), object));
         return named;
     }
 
     /// Returns a spec's network attachments, from the task template or from the top-level field that older clients
     /// use.
-    static List<JsonObject> attachments(ServiceSpecView spec) {
-        List<JsonObject> ofTask = spec.networks();
+    static List<TaskSpecView.Attachment> attachments(ServiceSpecView spec) {
+        List<TaskSpecView.Attachment> ofTask = spec.networks();
         return ofTask.isEmpty() ? spec.legacyNetworks() : ofTask;
     }
 
@@ -101,8 +104,8 @@ record Inventory(
     }
 
     /// Returns the name of the network that a service's attachment refers to; an empty string if unknown.
-    String networkName(JsonObject attachment) {
-        return networkNames.getOrDefault(attachment.text("Target"), "");
+    String networkName(TaskSpecView.Attachment attachment) {
+        return networkNames.getOrDefault(attachment.target(), "");
     }
 
     /// Returns a node's hostname, or an empty string for a removed node.

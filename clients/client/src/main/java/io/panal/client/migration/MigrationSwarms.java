@@ -1,6 +1,5 @@
 package io.panal.client.migration;
 
-import io.panal.api.request.Operation;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
@@ -32,14 +31,14 @@ public record MigrationSwarms(
     public static MigrationSwarms open(ClientSession session, DaemonAddress address, Path configuration)
             throws CommandFailure, IOException {
         var docker = new EngineClient(() -> new HttpConnection(address), "");
-        docker.get(Operation.SYSTEM_INFO);
+        docker.info();
         if (docker.isPanal()) {
             docker.close();
             throw CommandFailure.because(
                     "%s is Panal, not Docker: name Docker's socket with --from".formatted(address.name()));
         }
         EngineClient panal = session.engine();
-        panal.get(Operation.SYSTEM_INFO);
+        panal.info();
         if (!panal.isPanal()) {
             docker.close();
             throw CommandFailure.because(
@@ -65,7 +64,7 @@ public record MigrationSwarms(
     }
 
     static boolean isManager(EngineClient engine) throws IOException {
-        return engine.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable");
+        return engine.info().swarm().isManager();
     }
 
     /// Prints a progress line to stdout, and flushes immediately.

@@ -133,7 +133,7 @@ public final class MoveToDocker {
     private TaskLocations locateVolumes(DockerService service, List<VolumeView> pins, MigrationSnapshot survey)
             throws IOException {
         TaskLocations previous = TaskLocations.fromJson(service.readMoveLabel());
-        List<String> named = SwarmVolumes.mountedVolumeNames(new ServiceSpecView(service.originalSpec()));
+        List<String> named = SwarmVolumes.mountedVolumeNames(service.originalSpec());
         List<TaskLocations.NodeVolume> volumes = new ArrayList<>(previous.volumes());
         Set<String> written = survey.panal().volumeNames();
         for (VolumeView pin : pins) {
@@ -271,14 +271,14 @@ public final class MoveToDocker {
             throw new IOException(Findings.formatSection("Not all tasks run in Docker:", reasons));
         }
         for (DockerService service : started) {
-            service.update(swarms.docker(), new ServiceSpecView(service.originalSpec()));
+            service.update(swarms.docker(), service.originalSpec());
         }
     }
 
     /// Returns the original spec with anonymous volumes named, and constrained to the nodes with the service's
     /// files. Docker does not track where the files are.
     private ServiceSpecView specWithPlacement(ReturningService returning, Inventory docker) throws IOException {
-        ServiceSpecView spec = new ServiceSpecView(returning.service().originalSpec());
+        ServiceSpecView spec = returning.service().originalSpec();
         TaskLocations locations = returning.locations();
         locations.nameVolumesIn(spec);
         locations.volumes().stream()

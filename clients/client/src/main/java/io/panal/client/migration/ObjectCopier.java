@@ -78,15 +78,14 @@ final class ObjectCopier {
         selectBySubject("config ", docker.configs(), isNeeded).forEach(copies::planConfig);
         boolean canRead = SecretReader.canRun(swarms.docker());
         selectBySubject("secret ", docker.secrets(), isNeeded)
-                .forEach((subject, secret) -> copies.planSecret(subject, new SecretView(secret), canRead));
+                .forEach((subject, secret) -> copies.planSecret(subject, secret, canRead));
         return copies;
     }
 
     /// Returns the objects that pass the filter, keyed by the prefix `kind` plus the name, such as
     /// `network proxy`.
-    private static Map<String, JsonObject> selectBySubject(
-            String kind, Map<String, JsonObject> all, Predicate<String> isNeeded) {
-        Map<String, JsonObject> needed = new TreeMap<>();
+    private static <T> Map<String, T> selectBySubject(String kind, Map<String, T> all, Predicate<String> isNeeded) {
+        Map<String, T> needed = new TreeMap<>();
         all.forEach((name, object) -> needed.put(kind + name, object));
         needed.keySet().removeIf(isNeeded.negate());
         return needed;
@@ -136,18 +135,18 @@ final class ObjectCopier {
     }
 
     /// Plans the copy of a Docker overlay network, or compares the network with Panal's network of the same name.
-    private void planNetwork(String subject, JsonObject network) {
-        JsonObject panalNetwork = panal.networks().get(network.text("Name"));
-        if (network.isTrue("Ingress")) {
-            if (!comparableSettings(new NetworkView(network)).strings("Options").isEmpty()) {
+    private void planNetwork(String subject, NetworkView network) {
+        NetworkView panalNetwork = panal.networks().get(network.name());
+        if (network.isIngress()) {
+            if (!comparableSettings(network).strings("Options").isEmpty()) {
                 findings.note(subject, "Panal keeps its own ingress network, without this one's options");
             }
         } else if (panalNetwork != null) {
-            compareNetworks(subject, new NetworkView(network), new NetworkView(panalNetwork));
-        } else if (!network.text("Driver").equals("overlay")) {
+            compareNetworks(subject, network, panalNetwork);
+        } else if (!network.driver().equals("overlay")) {
             findings.addObstacle(subject, "only overlays are copied: create a network of this name in Panal");
         } else {
-            planNetworkCreation(subject, new NetworkView(network));
+            planNetworkCreation(subject, network);
         }
     }
 
@@ -171,13 +170,13 @@ final class ObjectCopier {
     /// Plans creating a Docker overlay in Panal with the same subnets. An overlapping subnet blocks the migration
     /// instead.
     private void planNetworkCreation(String subject, NetworkView network) {
-        for (JsonObject other : panal.networks().values()) {
-            if (subnets(new NetworkView(other)).stream()
+        for (NetworkView other : panal.networks().values()) {
+            if (subnets(other).stream()
                     .anyMatch(taken -> subnets(network).stream().anyMatch(taken::overlaps))) {
                 findings.addObstacle(
                         subject,
                         "its subnet overlaps that of Panal's network %s: remove that one, or create this one in Panal with another subnet"
-                                .formatted(other.text("Name")));
+                                .formatted(other.name()));
                 return;
             }
         }
@@ -200,14 +199,14 @@ final class ObjectCopier {
     /// Returns the IPv4 subnets in a network's IPAM configuration.
     static List<Subnet> subnets(NetworkView network) {
         return network.subnets().stream()
-                .flatMap(range -> Subnet.parse(range.text("Subnet")).stream())
+                .flatMap(range -> Subnet.parse(range.subnet()).stream())
                 .toList();
     }
 
     /// Plans the copy of a Docker config that Panal lacks. An existing config with other content blocks the
     /// migration.
-    private void planConfig(String subject, JsonObject config) {
-        JsonObject panalConfig = panal.configs().get(config.text("Spec.Name"));
+    private void planConfig(String subject, SecretView config) {
+        SecretView panalConfig = panal.configs().get(config.spec().name());
         if (panalConfig == null) {
             steps.add(new Step(subject, "", () -> swarms.panal().post(Operation.CONFIG_CREATE, config.at("Spec"))));
         } else if (Stream.of("Spec.Data", "Spec.Templating.Name")
@@ -241,12 +240,12 @@ final class ObjectCopier {
     /// Returns why a Docker secret's content cannot be read, with a remedy; empty if readable.
     private static Optional<String> obstacleToReading(SecretView secret, boolean canRead) {
         String name = secret.name();
-        if (!secret.templatingName().isEmpty()) {
+        if (!secret.spec().templatingName().isEmpty()) {
             return Optional.of(
                     "Docker does not give its template: run `panal secret create --template-driver golang %s FILE`"
                             .formatted(name));
         }
-        if (!secret.driverName().isEmpty()) {
+        if (!secret.spec().driverName().isEmpty()) {
             return Optional.of("a plugin has its content: run `panal secret create %s FILE`".formatted(name));
         }
         return canRead
@@ -274,8 +273,8 @@ final class ObjectCopier {
     void run() throws CommandFailure, IOException {
         secretContents.putAll(SecretReader.read(swarms, readableSecrets));
         for (Map.Entry<String, String> content : secretContents.entrySet()) {
-            JsonObject twin = panal.secrets().get(content.getKey());
-            if (twin != null && !SecretContents.isEqual(swarms.panal(), new SecretView(twin), content.getValue())) {
+            SecretView twin = panal.secrets().get(content.getKey());
+            if (twin != null && !SecretContents.isEqual(swarms.panal(), twin, content.getValue())) {
                 findings.addObstacle("secret " + content.getKey(), CONFLICT_MESSAGE.formatted("content"));
             }
         }

@@ -4,6 +4,7 @@ import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ContainerView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 /// A standalone container in Docker or Panal, which belongs to no swarm service.
 ///
 /// @param json the response of `inspect`
-record PlainContainer(JsonObject json) {
+record PlainContainer(ContainerView json) {
     /// The key of the label with a container's compose project.
     static final String PROJECT_LABEL = "com.docker.compose.project";
 
@@ -30,7 +31,7 @@ record PlainContainer(JsonObject json) {
             Map<String, String> labels = summary.strings("Labels");
             if (!labels.containsKey("com.docker.swarm.task.id") && !labels.containsKey(Inventory.TEMPORARY_LABEL)) {
                 Inventory.find(engine, Operation.CONTAINER_INSPECT, summary.text("Id"))
-                        .ifPresent(json -> containers.add(new PlainContainer(json)));
+                        .ifPresent(json -> containers.add(new PlainContainer(new ContainerView(json))));
             }
         }
         containers.sort(Comparator.comparing(PlainContainer::name));
@@ -38,11 +39,11 @@ record PlainContainer(JsonObject json) {
     }
 
     String id() {
-        return json.text("Id");
+        return json.id();
     }
 
     String name() {
-        return json.text("Name").replaceFirst("^/", "");
+        return json.name().replaceFirst("^/", "");
     }
 
     /// Returns the phrase that identifies this container in messages, such as `container web`.
@@ -51,7 +52,7 @@ record PlainContainer(JsonObject json) {
     }
 
     String label(String key) {
-        return json.strings("Config.Labels").getOrDefault(key, "");
+        return json.labels().getOrDefault(key, "");
     }
 
     /// Returns the name of the container's compose project; empty for a container of `docker run` or
@@ -64,43 +65,43 @@ record PlainContainer(JsonObject json) {
     }
 
     boolean isRunning() {
-        return json.isTrue("State.Running");
+        return json.state().isRunning();
     }
 
     /// Returns whether the container is running and passes the health check, if any.
     boolean isHealthy() {
-        return json.text("State.Status").equals("running")
-                && json.text("State.Health.Status").matches("|none|healthy");
+        return json.state().status().equals("running")
+                && json.state().healthStatus().matches("|none|healthy");
     }
 
-    List<JsonObject> mounts() {
-        return json.trees("Mounts");
+    List<ContainerView.MountPoint> mounts() {
+        return json.mounts();
     }
 
     /// Returns the names of the volumes that the container mounts.
     List<String> volumes() {
         return mounts().stream()
-                .filter(mount -> mount.text("Type").equals("volume"))
-                .map(mount -> mount.text("Name"))
+                .filter(mount -> mount.type().equals("volume"))
+                .map(mount -> mount.name())
                 .toList();
     }
 
     /// Returns the names of the container's networks, except predefined networks such as `bridge` and `host`.
     List<String> networks() {
-        return json.tree("NetworkSettings.Networks").map().keySet().stream()
+        return json.networks().map().keySet().stream()
                 .filter(name -> !Workload.PREDEFINED_NETWORKS.contains(name))
                 .toList();
     }
 
     /// Returns the container's endpoint settings on the named network.
     JsonObject endpoint(String network) {
-        return JsonObject.of(json.tree("NetworkSettings.Networks").map().get(network));
+        return JsonObject.of(json.networks().map().get(network));
     }
 
     /// Returns the ids or names of the containers whose network, PID or IPC namespace this container joins.
     List<String> namespaceOwners() {
         return NAMESPACE_MODES.stream()
-                .map(json.tree("HostConfig")::text)
+                .map(json.hostConfig()::text)
                 .filter(mode -> mode.startsWith("container:"))
                 .map(mode -> mode.substring("container:".length()))
                 .toList();

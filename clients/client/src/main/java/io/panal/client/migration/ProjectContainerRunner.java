@@ -6,6 +6,7 @@ import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ContainerView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
     void start(List<PlainContainer> originals) throws CommandFailure, IOException {
         for (List<PlainContainer> group : orderByDependencies(originals)) {
             for (PlainContainer container : group) {
-                updateRestartPolicy(container, container.json().tree("HostConfig.RestartPolicy"));
+                updateRestartPolicy(container, container.json().hostConfig().restartPolicy());
                 if (container.isRunning() && !inspect(container).isRunning()) {
                     awaitHealthy(
                             originals.stream().filter(container::needsHealthOf).toList(), Duration.ZERO);
@@ -125,12 +126,11 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
 
     /// Returns whether the container is running with the health status `starting`.
     private static boolean isStarting(PlainContainer container) {
-        return container.isRunning()
-                && container.json().text("State.Health.Status").equals("starting");
+        return container.isRunning() && container.json().state().healthStatus().equals("starting");
     }
 
     /// Fetches the current state of the container with the same name from this runner's daemon.
     private PlainContainer inspect(PlainContainer container) throws IOException {
-        return new PlainContainer(engine.get(Operation.CONTAINER_INSPECT, container.name()));
+        return new PlainContainer(new ContainerView(engine.get(Operation.CONTAINER_INSPECT, container.name())));
     }
 }

@@ -110,7 +110,7 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
         Optional<PlainContainer> original = survey.docker().originals(Set.of(moved.project())).stream()
                 .filter(container -> container.id().equals(moved.label(ContainerPlan.ORIGIN_LABEL)))
                 .findFirst();
-        return original.isEmpty() || moved.json().text("State.Status").equals("created")
+        return original.isEmpty() || moved.json().state().status().equals("created")
                 ? List.of()
                 : changes.deletedSince(WritableLayers.readChanges(swarms.docker(), original.get()));
     }

@@ -3,8 +3,8 @@ package io.panal.client.migration;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ContainerView;
 import io.panal.client.view.ServiceView;
 import io.panal.client.volume.DockerVolumes;
 import java.io.IOException;
@@ -161,8 +161,9 @@ public final class ProjectMoveToPanal {
     /// Leaves a container that has already been started unchanged.
     private void createContainer(ContainerPlan plan) throws IOException {
         String name = plan.original().name();
-        Optional<JsonObject> existing = Inventory.find(swarms.panal(), Operation.CONTAINER_INSPECT, name);
-        if (existing.isPresent() && !existing.get().text("State.Status").equals("created")) {
+        Optional<ContainerView> existing = Inventory.find(swarms.panal(), Operation.CONTAINER_INSPECT, name)
+                .map(ContainerView::new);
+        if (existing.isPresent() && !existing.get().state().status().equals("created")) {
             return;
         }
         if (existing.isEmpty()) {

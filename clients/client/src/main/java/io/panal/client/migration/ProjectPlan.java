@@ -4,6 +4,8 @@ import io.panal.api.address.Subnet;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ContainerView;
+import io.panal.client.view.ImageView;
 import io.panal.client.view.NetworkView;
 import io.panal.client.view.VolumeView;
 import io.panal.client.volume.DockerVolumes;
@@ -116,8 +118,7 @@ final class ProjectPlan {
             return;
         }
         renumberedNetworks.add(name);
-        String subnets =
-                network.subnets().stream().map(range -> range.text("Subnet")).collect(Collectors.joining(" and "));
+        String subnets = network.subnets().stream().map(range -> range.subnet()).collect(Collectors.joining(" and "));
         findings.note(
                 subject, "its names stay, but its addresses are no longer in %s: check allow-lists".formatted(subnets));
         originals.forEach(container -> checkAddresses(container, network));
@@ -126,7 +127,7 @@ final class ProjectPlan {
             body.map()
                     .keySet()
                     .retainAll(Set.of("Name", "Driver", "Labels", "Options", "Internal", "Attachable", "EnableIPv6"));
-            if (body.tree("Options").map().remove("com.docker.network.bridge.name") != null) {
+            if (body.optionsObject().map().remove("com.docker.network.bridge.name") != null) {
                 findings.note(subject, "its bridge gets another interface name: check firewall rules");
             }
             networksAndVolumes.add(new ObjectCopier.Step(
@@ -203,8 +204,8 @@ final class ProjectPlan {
     private void planImage(ContainerPlan plan) throws IOException {
         String subject = plan.original().subject();
         String reference = plan.request().text("Image");
-        Optional<JsonObject> image =
-                ImageCopies.find(swarms.docker(), plan.original().json().text("Image"));
+        Optional<ImageView> image =
+                ImageCopies.find(swarms.docker(), plan.original().json().imageId());
         if (image.isEmpty()) {
             findings.addObstacle(subject, "Docker no longer has its image: run `docker compose up -d` first");
             return;
@@ -218,26 +219,26 @@ final class ProjectPlan {
         }
         plan.request().put("Image", name);
         if (ImageCopies.find(swarms.panal(), name).isEmpty()) {
-            missingImages.put(name, image.get().text("Id"));
+            missingImages.put(name, image.get().id());
         }
     }
 
     /// Reports the obstacles to migrating a container: a paused state, `--rm`, a bind mount into a volume's
     /// directory, or a conflicting container in Panal.
     private void checkContainer(PlainContainer original) {
-        if (original.json().isTrue("State.Paused")) {
+        if (original.json().state().isPaused()) {
             findings.addObstacle(original.subject(), "it is paused: unpause or stop it");
         }
-        for (JsonObject mount : original.mounts()) {
-            String source = mount.text("Source");
-            if (mount.text("Type").equals("bind") && source.matches(".*/volumes/[^/]+/_data(/.*)?")) {
+        for (ContainerView.MountPoint mount : original.mounts()) {
+            String source = mount.source();
+            if (mount.type().equals("bind") && source.matches(".*/volumes/[^/]+/_data(/.*)?")) {
                 losses.addObstacle(
                         original.subject(),
                         "its bind mount of %s does not follow a volume that moves: mount the volume by its name"
                                 .formatted(source));
             }
         }
-        if (original.json().isTrue("HostConfig.AutoRemove")) {
+        if (original.json().hostConfig().isAutoRemoved()) {
             findings.addObstacle(original.subject(), "Docker would delete it when it stops: create it without --rm");
         }
         for (PlainContainer panalContainer : survey.panal()) {
@@ -285,13 +286,13 @@ final class ProjectPlan {
             new ImageCopies(swarms).copyAs(image.getValue(), image.getKey());
         }
         for (ContainerPlan plan : containers) {
-            Optional<JsonObject> image =
+            Optional<ImageView> image =
                     ImageCopies.find(swarms.panal(), plan.request().text("Image"));
             if (image.isEmpty()) {
                 continue;
             }
             // Compose replaces a container whose label differs from the id of its image.
-            plan.request().make("Labels").put(IMAGE_LABEL, image.get().text("Id"));
+            plan.request().make("Labels").put(IMAGE_LABEL, image.get().id());
             try {
                 if (!survey.docker().hasLeftDocker(plan.original().project())) {
                     var layers = new WritableLayers(swarms);

@@ -3,8 +3,8 @@ package io.panal.client.migration;
 import io.panal.api.request.Operation;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.engine.EngineClient;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.InfoView;
 import io.panal.client.view.ServiceView;
 import io.panal.client.view.VolumeView;
 import io.panal.client.volume.DockerVolumes;
@@ -32,9 +32,9 @@ record ProjectSurvey(
     ///
     /// @throws CommandFailure if Panal cannot list Docker's volumes on this server
     static ProjectSurvey read(MigrationSwarms swarms) throws CommandFailure, IOException {
-        JsonObject info = swarms.panal().get(Operation.SYSTEM_INFO);
-        boolean isManager = info.isTrue("Swarm.ControlAvailable");
-        String node = isManager ? info.text("Swarm.NodeID") : "";
+        InfoView info = swarms.panal().info();
+        boolean isManager = info.swarm().isManager();
+        String node = isManager ? info.swarm().nodeId() : "";
         DockerVolumes.Listing listing = DockerVolumes.list(swarms.panal());
         for (DockerVolumes.FailedNode silent : listing.failedNodes()) {
             if (silent.nodeId().equals(node)) {
@@ -42,7 +42,7 @@ record ProjectSurvey(
             }
         }
         return new ProjectSurvey(
-                info.text("Name"),
+                info.name(),
                 ComposeProjects.read(swarms.docker()),
                 PlainContainer.list(swarms.panal()),
                 listing.volumes().stream()
@@ -64,8 +64,7 @@ record ProjectSurvey(
         List<PlainContainer> twins = containersInPanal(Set.of(project));
         return docker.hasRestarted(project)
                 && twins.stream().noneMatch(PlainContainer::isRunning)
-                && twins.stream()
-                        .anyMatch(twin -> twin.json().text("State.Status").equals("exited"));
+                && twins.stream().anyMatch(twin -> twin.json().state().status().equals("exited"));
     }
 
     /// Returns the projects' volumes whose files are in an engine's data root, and not on a device or network

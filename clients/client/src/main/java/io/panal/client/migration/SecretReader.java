@@ -7,6 +7,8 @@ import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ExecutionView;
+import io.panal.client.view.ImageView;
 import io.panal.client.view.NodeView;
 import io.panal.client.view.SecretView;
 import io.panal.client.view.ServiceSpecView;
@@ -61,7 +63,7 @@ final class SecretReader {
 
     /// Returns the swarm node ID of the Docker daemon.
     private static String nodeId(EngineClient docker) throws IOException {
-        return docker.get(Operation.SYSTEM_INFO).text("Swarm.NodeID");
+        return docker.info().swarm().nodeId();
     }
 
     /// Reads the contents of Docker's secrets through a temporary service, and removes the service afterwards,
@@ -101,7 +103,7 @@ final class SecretReader {
         try (InputStream archive = tar.getInputStream()) {
             ImageCopies.await(docker.stream(path, ImageCopies.TAR_CONTENT_TYPE, archive, -1));
         }
-        return docker.get(Operation.IMAGE_INSPECT, NAME).text("Id");
+        return new ImageView(docker.get(Operation.IMAGE_INSPECT, NAME)).id();
     }
 
     /// Creates a temporary Docker service that mounts the secrets on this manager, so that the secrets' contents
@@ -129,7 +131,7 @@ final class SecretReader {
                 .put("StopSignal", "SIGKILL")
                 .put("Secrets", references);
         Placements.add(spec, "node.id==" + nodeId(docker));
-        return docker.post(Operation.SERVICE_CREATE, spec.map()).text("ID");
+        return docker.post(Operation.SERVICE_CREATE, spec.map()).id();
     }
 
     /// Waits until the temporary task that mounts the secrets is running, and returns the container id.
@@ -156,7 +158,7 @@ final class SecretReader {
         String exec = docker.post(
                         RequestPath.of(Operation.CONTAINER_EXEC, container),
                         Map.of("AttachStdout", true, "Cmd", List.of("/bin/cat", "/run/secrets/" + secret.id())))
-                .text("Id");
+                .id();
         var content = new ByteArrayOutputStream();
         var body = new ByteArrayInputStream("{}".getBytes(StandardCharsets.UTF_8));
         try (var frames = new DataInputStream(docker.stream(
@@ -168,8 +170,8 @@ final class SecretReader {
                 content.write(frame);
             }
         }
-        JsonObject result = docker.get(Operation.EXEC_INSPECT, exec);
-        if (result.isTrue("Running") || result.number("ExitCode") != 0 || content.size() == 0) {
+        ExecutionView result = new ExecutionView(docker.get(Operation.EXEC_INSPECT, exec));
+        if (result.isRunning() || result.exitCode() != 0 || content.size() == 0) {
             throw CommandFailure.because(
                     "could not read secret %s from Docker: run this again".formatted(secret.name()));
         }

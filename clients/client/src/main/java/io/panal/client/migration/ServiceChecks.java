@@ -6,8 +6,8 @@ import io.panal.api.model.Service.UpdateState;
 import io.panal.api.model.Settings;
 import io.panal.api.model.TaskState;
 import io.panal.api.text.ImageNames;
-import io.panal.client.json.JsonObject;
 import io.panal.client.route.ProxySource;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.MountView;
 import io.panal.client.view.PortView;
 import io.panal.client.view.ServiceView;
@@ -40,7 +40,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         Settings.ofService(plan.spec().labels())
                 .errors()
                 .forEach(error -> findings.addObstacle(service.subject(), error.message()));
-        checkPlugin(service, "Log", plan.spec().logDriverName());
+        checkPlugin(service, "Log", plan.spec().taskTemplate().logDriverName());
         service.mounts().forEach(mount -> checkMount(plan, mount));
         plan.locations().nodes().forEach(node -> survey.requireNode(node, findings));
         if (plan.locations().nodes().isEmpty() && !service.mounts().isEmpty()) {
@@ -56,7 +56,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
     /// After a failed update only the old tasks work, and neither Docker nor Panal could start the old tasks
     /// again.
     void requireUpdateComplete(DockerService service) {
-        JsonObject desired = service.object().containerSpec();
+        ContainerSpecView desired = service.object().spec().containerSpec();
         if (!service.isMarked()
                 && service.object()
                         .hasUpdateState(
@@ -66,7 +66,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
                                 UpdateState.ROLLBACK_PAUSED)
                 && service.tasks().stream()
                         .filter(task -> task.hasDesiredState(TaskState.RUNNING))
-                        .anyMatch(task -> !task.containerSpec().equals(desired))) {
+                        .anyMatch(task -> !task.spec().containerSpec().equals(desired))) {
             findings.addObstacle(
                     service.subject(),
                     "its update is not complete, and old tasks still run: finish it, or run `docker service rollback %s`"
@@ -79,8 +79,8 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         boolean isKnown = name.matches("|none|local")
                 || survey.panal().nodes().stream()
                         .flatMap(node -> node.plugins().stream())
-                        .anyMatch(plugin -> plugin.text("Type").equals(type)
-                                && plugin.text("Name").equals(name));
+                        .anyMatch(plugin ->
+                                plugin.type().equals(type) && plugin.name().equals(name));
         if (!isKnown) {
             findings.addObstacle(
                     service.subject(),
@@ -149,7 +149,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
     /// Blocks the migration of an anonymous volume if Docker's task history limit is 0 or 1. Docker would then
     /// delete the volume together with the stopped task.
     void requireTaskHistory(TaskLocations.NodeVolume volume) {
-        long history = survey.docker().swarm().taskHistoryRetentionLimit();
+        long history = survey.docker().swarm().spec().taskHistoryRetentionLimit();
         if (volume.isAnonymous() && (history == 0 || history == 1)) {
             findings.addObstacle(
                     volume.subject(),
@@ -238,7 +238,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
 
     /// Returns whether the service publishes TCP port 80 or 443.
     private static boolean hasWebPort(DockerService service) throws IOException {
-        return PortView.listOf(service.originalSpec().trees("EndpointSpec.Ports")).stream()
+        return service.originalSpec().ports().stream()
                 .filter(port -> port.protocol().equals("tcp"))
                 .anyMatch(port -> List.of(80L, 443L).contains(port.publishedPort()));
     }

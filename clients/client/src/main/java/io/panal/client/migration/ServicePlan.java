@@ -3,8 +3,11 @@ package io.panal.client.migration;
 import io.panal.api.model.Label;
 import io.panal.api.volume.SystemPaths;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.MountView;
+import io.panal.client.view.SecretView;
 import io.panal.client.view.ServiceSpecView;
+import io.panal.client.view.TaskSpecView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +37,7 @@ record ServicePlan(DockerService service, TaskLocations locations, ServiceSpecVi
                 plans.add(new ServicePlan(
                         service,
                         TaskLocations.of(service, survey.docker(), survey.volumes(), findings),
-                        new ServiceSpecView(service.originalSpec())));
+                        service.originalSpec()));
             }
         }
         for (ServicePlan plan : plans) {
@@ -48,7 +51,7 @@ record ServicePlan(DockerService service, TaskLocations locations, ServiceSpecVi
     /// Rewrites the spec's references to networks, secrets, configs, nodes and anonymous volumes to be valid in
     /// Panal.
     private void translateSpec(MigrationSnapshot survey, Findings findings) {
-        List<JsonObject> attachments = Inventory.attachments(spec);
+        List<TaskSpecView.Attachment> attachments = Inventory.attachments(spec);
         attachments.forEach(
                 attachment -> attachment.put("Target", survey.docker().networkName(attachment)));
         spec.map().remove("Networks");
@@ -73,32 +76,32 @@ record ServicePlan(DockerService service, TaskLocations locations, ServiceSpecVi
     ///
     /// @param kind the key prefix, `Secret` or `Config`
     /// @param objects Panal's objects of that kind, by name
-    private void resolveReferences(String kind, Map<String, JsonObject> objects) {
+    private void resolveReferences(String kind, Map<String, SecretView> objects) {
         for (JsonObject reference : containerSpec().trees(kind + "s")) {
-            JsonObject object = objects.getOrDefault(reference.text(kind + "Name"), JsonObject.empty());
-            reference.put(kind + "ID", object.text("ID"));
+            SecretView object = objects.getOrDefault(reference.text(kind + "Name"), new SecretView(JsonObject.empty()));
+            reference.put(kind + "ID", object.id());
         }
     }
 
     /// Returns the mutable `ContainerSpec` of the service to create in Panal.
-    JsonObject containerSpec() {
-        return spec.make("TaskTemplate.ContainerSpec");
+    ContainerSpecView containerSpec() {
+        return new ContainerSpecView(spec.make("TaskTemplate.ContainerSpec"));
     }
 
     /// Returns the networks, secrets and configs that the spec refers to, each as kind and name, such as
     /// `network proxy`.
     Stream<String> dependencies() {
         return Stream.of(
-                        Inventory.attachments(spec).stream().map(network -> "network " + network.text("Target")),
-                        containerSpec().trees("Secrets").stream().map(secret -> "secret " + secret.text("SecretName")),
-                        containerSpec().trees("Configs").stream().map(config -> "config " + config.text("ConfigName")))
+                        Inventory.attachments(spec).stream().map(network -> "network " + network.target()),
+                        containerSpec().secrets().stream().map(secret -> "secret " + secret.secretName()),
+                        containerSpec().configs().stream().map(config -> "config " + config.configName()))
                 .flatMap(Function.identity());
     }
 
     /// Replaces bind mounts of Docker's socket with Panal's socket, and adds a note for each mount of Docker's own
     /// directories.
     private void redirectMounts(Findings findings) {
-        for (MountView mount : MountView.listOf(containerSpec().trees("Mounts"))) {
+        for (MountView mount : containerSpec().mounts()) {
             if (mount.hasSource()) {
                 mount.put("Source", redirectSource(mount.source(), service.subject(), findings));
             }
@@ -129,7 +132,7 @@ record ServicePlan(DockerService service, TaskLocations locations, ServiceSpecVi
     /// constraint.
     private void constrainPlacement(List<ServicePlan> plans, MigrationSnapshot survey, Findings findings) {
         boolean isBound = false;
-        for (MountView mount : MountView.listOf(containerSpec().trees("Mounts"))) {
+        for (MountView mount : containerSpec().mounts()) {
             String source = mount.source();
             if (service.isSingle() && isPerNodeVolume(source, plans)) {
                 mount.make("VolumeOptions.Labels").put(Label.VOLUME_PIN.key(), "false");

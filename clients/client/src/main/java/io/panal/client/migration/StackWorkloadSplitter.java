@@ -45,11 +45,13 @@ record StackWorkloadSplitter(MigrationSwarms swarms, MigrationSnapshot survey) {
                 new ArrayList<>(reports.stream().map(Workload::ofReport).toList());
         for (TaskView task : TaskView.listOf(
                 swarms.docker().list(RequestPath.of(Operation.TASK_LIST).filter("runtime", "attachment")))) {
-            String id = task.attachedContainerId();
+            String id = task.spec().attachedContainerId();
             String node = survey.docker().hostname(task.nodeId());
             if (TaskWaits.hasProcess(task) && !reportedIds.contains(id) && !node.isEmpty()) {
                 containers.add(Workload.ofAttachment(
-                        "%.12s".formatted(id), node, task.networks().stream().map(survey.docker()::networkName)));
+                        "%.12s".formatted(id),
+                        node,
+                        task.spec().networks().stream().map(survey.docker()::networkName)));
             }
         }
         return containers;
@@ -58,7 +60,7 @@ record StackWorkloadSplitter(MigrationSwarms swarms, MigrationSnapshot survey) {
     /// Splits Panal's workloads into the services that move back to Docker with the stacks, and the workloads that
     /// stay behind. For containers on other servers, only the overlay attachments are known.
     WorkloadSplit splitPanalWorkloads(Set<String> stacks) throws IOException {
-        String node = swarms.panal().get(Operation.SYSTEM_INFO).text("Name");
+        String node = swarms.panal().info().name();
         List<Workload> moving = new ArrayList<>();
         List<Workload> staying = new ArrayList<>();
         PlainContainer.list(swarms.panal()).forEach(container -> staying.add(Workload.ofContainer(container, node)));

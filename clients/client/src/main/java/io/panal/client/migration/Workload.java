@@ -1,6 +1,7 @@
 package io.panal.client.migration;
 
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.ServiceSpecView;
 import java.util.List;
 import java.util.Map;
@@ -35,12 +36,12 @@ record Workload(
     /// @param volumes the volume copies that migrate with the service
     static Workload ofService(DockerService service, Inventory swarm, List<TaskLocations.NodeVolume> volumes) {
         ServiceSpecView spec = service.object().spec();
-        JsonObject container = spec.containerSpec();
+        ContainerSpecView container = spec.containerSpec();
         Set<String> resources =
                 describeNetworks(Inventory.attachments(spec).stream().map(swarm::networkName));
         MigrationSnapshot.volumesOf(service).forEach(resources::add);
         volumes.forEach(volume -> resources.add(describeVolume(volume.dockerName(), volume.node())));
-        Map<String, String> labels = container.strings("Labels");
+        Map<String, String> labels = container.labels();
         labels.putAll(spec.labels());
         return new Workload(
                 service.name(),
@@ -84,10 +85,10 @@ record Workload(
                 node,
                 container.isRunning(),
                 resources,
-                enabledLabelKeys(container.json().strings("Config.Labels")),
-                container.json().text("Config.Image"),
+                enabledLabelKeys(container.json().labels()),
+                container.json().imageName(),
                 concatenate(container.json(), "Config.Entrypoint", "Config.Cmd", "Config.Env"),
-                container.mounts().stream().anyMatch(mount -> exposesDockerSocket(mount.text("Source"))));
+                container.mounts().stream().anyMatch(mount -> exposesDockerSocket(mount.source())));
     }
 
     /// Creates the workload for a container of which only the attachments to the swarm's overlay networks are

@@ -76,9 +76,9 @@ record WritableLayers(MigrationSwarms swarms) {
     static Changes readChanges(EngineClient engine, PlainContainer container) throws IOException {
         List<JsonObject> changes = engine.list(RequestPath.of(Operation.CONTAINER_CHANGES, container.id()));
         List<Path> mounts = new ArrayList<>();
-        container.mounts().forEach(mount -> mounts.add(Path.of(mount.text("Destination"))));
-        container.json().strings("HostConfig.Tmpfs").keySet().forEach(target -> mounts.add(Path.of(target)));
-        if (container.json().isTrue("HostConfig.Init")) {
+        container.mounts().forEach(mount -> mounts.add(Path.of(mount.destination())));
+        container.json().hostConfig().tmpfs().keySet().forEach(target -> mounts.add(Path.of(target)));
+        if (container.json().hostConfig().hasInit()) {
             // The engine creates /sbin for this mount if the image has none.
             mounts.add(Path.of("/sbin/docker-init"));
         }
@@ -115,7 +115,7 @@ record WritableLayers(MigrationSwarms swarms) {
                 .sorted()
                 .toList();
         Set<String> directories = new TreeSet<>();
-        if (!container.json().isTrue("HostConfig.ReadonlyRootfs")) {
+        if (!container.json().hostConfig().isReadOnly()) {
             Stream<String> mountPoints = changes.stream()
                     .map(change -> change.text("Path"))
                     .filter(path ->

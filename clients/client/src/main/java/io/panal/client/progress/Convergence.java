@@ -3,7 +3,6 @@ package io.panal.client.progress;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.view.ServiceView;
@@ -69,7 +68,7 @@ public final class Convergence {
     private boolean poll() throws CommandFailure, IOException {
         ServiceView serviceJson = new ServiceView(
                 engine.get(RequestPath.of(Operation.SERVICE_INSPECT, service).with("insertDefaults", false)));
-        long period = serviceJson.monitorNanos();
+        long period = serviceJson.spec().updateConfig().monitorNanos();
         monitorPeriod = period == 0 ? monitorPeriod : Duration.ofNanos(period);
         ServiceProgress current = progress;
         if (current == null) {
@@ -99,9 +98,9 @@ public final class Convergence {
     /// Tracks from the service's `UpdateStatus` whether a rollback is in progress.
     ///
     /// @throws CommandFailure if the update or rollback is paused
-    private void onUpdateStatus(JsonObject status) throws CommandFailure {
-        String message = status.text("Message");
-        switch (status.text("State")) {
+    private void onUpdateStatus(ServiceView.UpdateStatus status) throws CommandFailure {
+        String message = status.message();
+        switch (status.state()) {
             case "updating" -> rollback = false;
             case "paused" -> throw CommandFailure.because("service update paused: " + message);
             case "rollback_started" -> {

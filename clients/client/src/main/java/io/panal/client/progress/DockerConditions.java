@@ -11,7 +11,7 @@ import io.panal.api.model.Label;
 import io.panal.api.model.Service;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
-import io.panal.client.json.JsonObject;
+import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import io.panal.client.view.TaskView;
 import java.time.Duration;
@@ -119,20 +119,21 @@ public record DockerConditions(Function<String, NodeState> nodes, Instant now) {
     }
 
     private static ServiceFacts describe(ServiceView service) {
-        JsonObject mode = service.mode();
+        ServiceSpecView.Mode mode = service.mode();
         Map<String, String> labels = service.labels();
         Set<Trait> traits = EnumSet.allOf(Trait.class);
         traits.removeIf(trait -> !switch (trait) {
             case GLOBAL -> ServiceConditions.isGlobal(service);
-            case JOB -> mode.has("ReplicatedJob") || mode.has("GlobalJob");
+            case JOB -> mode.isReplicatedJob() || mode.isGlobalJob();
             case SCHEDULED -> labels.containsKey(Label.SCHEDULE.key());
             case ASLEEP -> labels.containsKey(Label.SCALE_MAX.key()) && !service.isStopped();
-            case RESTART_POLICY -> !service.restartPolicy().map().isEmpty();
+            case RESTART_POLICY ->
+                !service.spec().taskTemplate().restartPolicy().map().isEmpty();
             case ERROR_LIMIT -> labels.containsKey(Label.UPDATE_MAX_5XX.key());
         });
         // During an update, some nodes have no task of the present spec yet.
         long desired = traits.contains(Trait.GLOBAL)
-                ? service.desiredTasks()
+                ? service.serviceStatus().desiredTasks()
                 : Stream.of("Replicated.Replicas", "ReplicatedJob.TotalCompletions", "ReplicatedJob.MaxConcurrent")
                         .filter(mode::has)
                         .mapToLong(mode::number)
@@ -140,7 +141,8 @@ public record DockerConditions(Function<String, NodeState> nodes, Instant now) {
                         .orElse(1);
         Optional<ServiceFacts.Update> update = Stream.of(Service.UpdateState.values())
                 .filter(state -> state.word().equals(service.updateStateWord()))
-                .map(state -> new ServiceFacts.Update(state, service.updateStartedAt()))
+                .map(state ->
+                        new ServiceFacts.Update(state, service.updateStatus().startedAt()))
                 .findFirst();
         return new ServiceFacts(
                 traits,

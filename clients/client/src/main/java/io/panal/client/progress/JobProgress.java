@@ -21,8 +21,8 @@ final class JobProgress implements ServiceProgress {
     JobProgress(ProgressDisplay display, ServiceView service) {
         this.display = display;
         this.iteration = service.jobIteration();
-        this.maxConcurrent = service.maxConcurrent();
-        this.totalCompletions = service.totalCompletions();
+        this.maxConcurrent = service.spec().mode().maxConcurrent();
+        this.totalCompletions = service.spec().mode().totalCompletions();
     }
 
     @Override

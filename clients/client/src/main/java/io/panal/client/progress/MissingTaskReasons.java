@@ -7,8 +7,8 @@ import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.text.Text;
+import io.panal.client.view.PlacementView;
 import io.panal.client.view.ServiceView;
 import io.panal.client.view.TaskView;
 import java.io.IOException;
@@ -133,10 +133,10 @@ public final class MissingTaskReasons {
     private List<String> fetchNodeReasons(ServiceView service) throws IOException {
         List<String> lines = new ArrayList<>();
         try {
-            for (JsonObject node : engine.list(RequestPath.of(Operation.SERVICE_NODES, service.id()))) {
-                String reason = node.text("Reason");
-                lines.add("    node " + node.text("Hostname") + " "
-                        + (reason.isEmpty() ? "accepts another task" : reason));
+            for (PlacementView node :
+                    PlacementView.listOf(engine.list(RequestPath.of(Operation.SERVICE_NODES, service.id())))) {
+                String reason = node.reason();
+                lines.add("    node " + node.hostname() + " " + (reason.isEmpty() ? "accepts another task" : reason));
             }
             lines.sort(Text.NATURAL);
             return lines;

@@ -84,7 +84,8 @@ public record ProgressState(
     public boolean hasNoEligibleNode(ServiceView service) {
         return desired == 0
                 && (service.isGlobal()
-                        || (service.isGlobalJob() && !service.labels().containsKey(Label.SCHEDULE.key())));
+                        || (service.spec().mode().isGlobalJob()
+                                && !service.labels().containsKey(Label.SCHEDULE.key())));
     }
 
     /// Returns whether all desired tasks run or have finished, without a permanent failure.

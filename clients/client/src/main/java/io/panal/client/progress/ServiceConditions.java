@@ -1,12 +1,10 @@
 package io.panal.client.progress;
 
-import io.panal.api.condition.Progress;
 import io.panal.api.condition.ServiceCondition;
 import io.panal.api.model.TaskState;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
 import io.panal.client.view.ServiceView;
 import io.panal.client.view.TaskView;
 import java.io.IOException;
@@ -14,7 +12,6 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -43,7 +40,7 @@ public final class ServiceConditions {
     /// @param isCurrent the test whether a task has the present spec
     public ServiceCondition find(ServiceView service, List<TaskView> tasks, Predicate<TaskView> isCurrent)
             throws IOException {
-        Optional<ServiceCondition> sent = parse(service);
+        Optional<ServiceCondition> sent = service.condition();
         if (sent.isPresent()) {
             return sent.get();
         }
@@ -58,40 +55,6 @@ public final class ServiceConditions {
     /// @param tasks the tasks of that spec, including ended ones
     public ProgressState findProgress(ServiceView service, List<TaskView> tasks) throws IOException {
         return ProgressState.of(find(service, tasks, _ -> true).current(), service, tasks);
-    }
-
-    /// Reads the condition that a manager has sent with a service.
-    public static Optional<ServiceCondition> parse(ServiceView service) {
-        if (!service.hasCondition()) {
-            return Optional.empty();
-        }
-        JsonObject condition = service.condition();
-        JsonObject failures = condition.tree("Failures");
-        return Optional.of(new ServiceCondition(
-                ServiceCondition.State.valueOf(condition.text("State").toUpperCase(Locale.ROOT)),
-                condition.number("Desired"),
-                condition.number("Running"),
-                condition.number("Completed"),
-                failures.map().isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(new ServiceCondition.Failures(
-                                failures.number("Count"),
-                                failures.isTrue("IsAtLeast"),
-                                failures.time("At"),
-                                failures.text("Task"))),
-                condition.texts("Looping"),
-                parseProgress(condition.tree("Serving")),
-                parseProgress(condition.tree("Current"))));
-    }
-
-    private static Progress parseProgress(JsonObject progress) {
-        return new Progress(
-                progress.number("Running"),
-                progress.number("Finished"),
-                progress.number("Desired"),
-                progress.texts("Lacking"),
-                Progress.Obstacle.valueOf(progress.text("Obstacle").toUpperCase(Locale.ROOT)),
-                progress.isTrue("KeepsFailing"));
     }
 
     /// Groups tasks by the keys with which a condition names replicas. Leaves out a job's earlier runs, and tasks
@@ -109,6 +72,6 @@ public final class ServiceConditions {
     }
 
     static boolean isGlobal(ServiceView service) {
-        return service.isGlobal() || service.isGlobalJob();
+        return service.isGlobal() || service.spec().mode().isGlobalJob();
     }
 }

@@ -1,7 +1,7 @@
 package io.panal.client.progress;
 
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import io.panal.client.view.TaskView;
 import java.util.List;
@@ -23,17 +23,17 @@ sealed interface ServiceProgress permits ReplicatedProgress, GlobalProgress, Job
     ///
     /// @throws CommandFailure if the mode is unknown
     static ServiceProgress of(ServiceView service, ProgressDisplay display) throws CommandFailure {
-        JsonObject mode = service.mode();
-        if (mode.has("Replicated")) {
+        ServiceSpecView.Mode mode = service.mode();
+        if (mode.isReplicated()) {
             return new ReplicatedProgress(display);
         }
-        if (mode.has("Global")) {
+        if (mode.isGlobal()) {
             return new GlobalProgress(display);
         }
-        if (mode.has("ReplicatedJob")) {
+        if (mode.isReplicatedJob()) {
             return new JobProgress(display, service);
         }
-        if (mode.has("GlobalJob")) {
+        if (mode.isGlobalJob()) {
             return new GlobalJobProgress(display, service);
         }
         throw CommandFailure.because("unrecognized service mode");

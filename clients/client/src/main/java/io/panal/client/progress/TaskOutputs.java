@@ -43,7 +43,7 @@ public final class TaskOutputs {
                 .with("tail", OUTPUT_LINES);
         var text = new StringBuilder();
         try (InputStream in = engine.stream(path)) {
-            if (task.hasTty()) {
+            if (task.spec().containerSpec().hasTty()) {
                 text.append(new String(in.readAllBytes(), StandardCharsets.UTF_8));
             }
             for (var frame = FrameReader.next(in); frame.isPresent(); frame = FrameReader.next(in)) {

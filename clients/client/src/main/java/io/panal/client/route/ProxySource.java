@@ -1,6 +1,6 @@
 package io.panal.client.route;
 
-import io.panal.client.json.JsonObject;
+import io.panal.client.view.NetworkView;
 import java.util.Collection;
 import java.util.List;
 
@@ -13,11 +13,11 @@ public final class ProxySource {
     /// application's trusted proxies.
     ///
     /// @param networks the networks of Panal's swarm; empty if unknown
-    public static String describe(Collection<JsonObject> networks) {
+    public static String describe(Collection<NetworkView> networks) {
         List<String> subnets = networks.stream()
-                .filter(network -> network.isTrue("Ingress"))
-                .flatMap(network -> network.trees("IPAM.Config").stream())
-                .map(range -> range.text("Subnet"))
+                .filter(network -> network.isIngress())
+                .flatMap(network -> network.subnets().stream())
+                .map(range -> range.subnet())
                 .toList();
         String range = subnets.isEmpty()
                 ? "the subnets that `panal network inspect ingress` shows in Panal's swarm"

@@ -4,9 +4,9 @@ import io.panal.api.request.Operation;
 import io.panal.api.route.RouteStatus;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ProxyView;
 import io.panal.client.view.RouteView;
 import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
@@ -30,7 +30,7 @@ public final class SwarmRoutes {
     /// @param routes objects of [io.panal.api.route.RouteStatus], with `ClosedPort` if a task does not listen,
     ///     and with the route's traffic as `Traffic`
     /// @param nodes the nodes that do not serve the routes, with `Hostname` and `Problem`
-    public record StatusReport(List<RouteView> routes, List<JsonObject> nodes) {
+    public record StatusReport(List<RouteView> routes, List<ProxyView> nodes) {
         /// Returns an error message for each node that does not serve the routes.
         public List<String> nodeProblems() {
             return nodes.stream().flatMap(node -> nodeProblem(node).stream()).toList();
@@ -45,10 +45,10 @@ public final class SwarmRoutes {
 
     /// Fetches the proxy status of every node, and adds `ClosedPort` and `Traffic` to each of `routes` in place.
     public static StatusReport fetchStatus(EngineClient engine, List<RouteView> routes) throws IOException {
-        List<JsonObject> nodes = routes.isEmpty() ? List.of() : engine.list(Operation.ROUTE_PROXIES);
+        List<ProxyView> nodes = routes.isEmpty() ? List.of() : ProxyView.listOf(engine.list(Operation.ROUTE_PROXIES));
         Map<String, String> closed = new HashMap<>();
-        for (JsonObject node : nodes) {
-            node.trees("ClosedPorts").forEach(port -> closed.putIfAbsent(port.text("Route"), port.text("Problem")));
+        for (ProxyView node : nodes) {
+            node.closedPorts().forEach(port -> closed.putIfAbsent(port.route(), port.problem()));
         }
         routes.forEach(route -> route.put("ClosedPort", closed.get(route.name())));
         Map<String, RouteView> traffic = routes.isEmpty() ? Map.of() : fetchTraffic(engine);
@@ -109,10 +109,10 @@ public final class SwarmRoutes {
     }
 
     /// Returns the error of a node's proxy, prefixed with the hostname; empty if the node serves the routes.
-    public static Optional<String> nodeProblem(JsonObject node) {
-        return Optional.of(node.text("Problem"))
+    public static Optional<String> nodeProblem(ProxyView node) {
+        return Optional.of(node.problem())
                 .filter(text -> !text.isEmpty())
-                .map(text -> "node %s: %s".formatted(node.text("Hostname"), text));
+                .map(text -> "node %s: %s".formatted(node.hostname(), text));
     }
 
     /// Returns the route's problem that needs an operator's attention: a certificate error, a closed port or

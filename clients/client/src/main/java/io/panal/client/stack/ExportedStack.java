@@ -6,9 +6,9 @@ import io.panal.client.deploy.RunningStack;
 import io.panal.client.deploy.TargetStack;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.OwnRights;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import io.panal.compose.stack.StackPlan;
@@ -105,12 +105,12 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
     /// Adds a note for each part of a service that a deployment may not reproduce: an image without a digest, or
     /// an environment variable without a value.
     private static void addNotes(ServiceSpecView spec, List<String> notes) {
-        JsonObject container = spec.containerSpec();
-        if (!ImageNames.hasDigest(container.text("Image"))) {
+        ContainerSpecView container = spec.containerSpec();
+        if (!ImageNames.hasDigest(container.image())) {
             notes.add("service %s has no digest for %s: a deployment may get another image"
-                    .formatted(spec.name(), container.text("Image")));
+                    .formatted(spec.name(), container.image()));
         }
-        for (String variable : container.texts("Env")) {
+        for (String variable : container.env()) {
             if (!variable.contains("=")) {
                 notes.add("service %s has no value for %s: a deployment takes it from your environment"
                         .formatted(spec.name(), variable));

@@ -173,7 +173,7 @@ public record RelatedStacks(EngineClient engine, String name, String physicalNam
             Outline outline = stacks.computeIfAbsent(stackOf(service.labels()), Outline::new);
             outline.services.add(outline.withoutPrefix(service.name()));
             outline.recordChange(service.updatedAt());
-            for (MountView mount : service.mounts()) {
+            for (MountView mount : service.spec().mounts()) {
                 if (!mount.isReadOnly()) {
                     outline.addMount(service.name(), mount.source(), mount.target(), mount.volumeLabels());
                 }

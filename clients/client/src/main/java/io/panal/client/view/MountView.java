@@ -14,15 +14,6 @@ public final class MountView extends JsonObject {
         return wrapAll(objects, MountView::new);
     }
 
-    public static MountView none() {
-        return new MountView(empty());
-    }
-
-    @Override
-    public MountView copy() {
-        return new MountView(super.copy());
-    }
-
     public JsonObject bindOptions() {
         return tree("BindOptions");
     }
@@ -69,5 +60,13 @@ public final class MountView extends JsonObject {
 
     public Map<String, String> volumeLabels() {
         return strings("VolumeOptions.Labels");
+    }
+
+    public JsonObject volumeLabelsObject() {
+        return tree("VolumeOptions.Labels");
+    }
+
+    public boolean hasTmpfsFlags() {
+        return has("TmpfsOptions.Options");
     }
 }

@@ -14,10 +14,6 @@ public final class NetworkView extends JsonObject {
         return wrapAll(objects, NetworkView::new);
     }
 
-    public static NetworkView none() {
-        return new NetworkView(empty());
-    }
-
     @Override
     public NetworkView copy() {
         return new NetworkView(super.copy());
@@ -43,8 +39,8 @@ public final class NetworkView extends JsonObject {
         return isTrue("EnableIPv6");
     }
 
-    public List<JsonObject> subnets() {
-        return trees("IPAM.Config");
+    public List<Range> subnets() {
+        return wrapAll(trees("IPAM.Config"), Range::new);
     }
 
     public String ipamDriver() {
@@ -77,5 +73,24 @@ public final class NetworkView extends JsonObject {
 
     public String scope() {
         return text("Scope");
+    }
+
+    public JsonObject optionsObject() {
+        return tree("Options");
+    }
+
+    /// One of a network's address ranges.
+    public static final class Range extends JsonObject {
+        public Range(JsonObject json) {
+            super(json.map());
+        }
+
+        public String subnet() {
+            return text("Subnet");
+        }
+
+        public String gateway() {
+            return text("Gateway");
+        }
     }
 }

@@ -18,21 +18,12 @@ public final class NodeView extends JsonObject {
         return new NodeView(empty());
     }
 
-    @Override
-    public NodeView copy() {
-        return new NodeView(super.copy());
-    }
-
-    public JsonObject description() {
-        return tree("Description");
-    }
-
     public String engineVersion() {
         return text("Description.Engine.EngineVersion");
     }
 
-    public List<JsonObject> plugins() {
-        return trees("Description.Engine.Plugins");
+    public List<Plugin> plugins() {
+        return wrapAll(trees("Description.Engine.Plugins"), Plugin::new);
     }
 
     public String hostname() {
@@ -47,8 +38,8 @@ public final class NodeView extends JsonObject {
         return number("Description.Resources.NanoCPUs");
     }
 
-    public JsonObject tlsInfo() {
-        return tree("Description.TLSInfo");
+    public TlsInfoView tlsInfo() {
+        return new TlsInfoView(tree("Description.TLSInfo"));
     }
 
     public boolean hasTransferPort() {
@@ -109,5 +100,40 @@ public final class NodeView extends JsonObject {
 
     public long version() {
         return number("Version.Index");
+    }
+
+    public String createdAt() {
+        return text("CreatedAt");
+    }
+
+    public String statusMessage() {
+        return text("Status.Message");
+    }
+
+    public boolean hasMembers() {
+        return isTrue("HasMembers");
+    }
+
+    public PlatformView platform() {
+        return new PlatformView(tree("Description.Platform"));
+    }
+
+    public Map<String, String> engineLabels() {
+        return strings("Description.Engine.Labels");
+    }
+
+    /// A driver that a node offers.
+    public static final class Plugin extends JsonObject {
+        public Plugin(JsonObject json) {
+            super(json.map());
+        }
+
+        public String type() {
+            return text("Type");
+        }
+
+        public String name() {
+            return text("Name");
+        }
     }
 }

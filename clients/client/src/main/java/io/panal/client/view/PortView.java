@@ -13,10 +13,6 @@ public final class PortView extends JsonObject {
         return wrapAll(objects, PortView::new);
     }
 
-    public static PortView none() {
-        return new PortView(empty());
-    }
-
     @Override
     public PortView copy() {
         return new PortView(super.copy());

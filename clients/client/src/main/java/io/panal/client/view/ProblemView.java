@@ -13,15 +13,6 @@ public final class ProblemView extends JsonObject {
         return wrapAll(objects, ProblemView::new);
     }
 
-    public static ProblemView none() {
-        return new ProblemView(empty());
-    }
-
-    @Override
-    public ProblemView copy() {
-        return new ProblemView(super.copy());
-    }
-
     public List<String> actions() {
         return texts("Actions");
     }
@@ -68,5 +59,9 @@ public final class ProblemView extends JsonObject {
 
     public String since() {
         return text("Since");
+    }
+
+    public boolean hasSince() {
+        return has("Since");
     }
 }

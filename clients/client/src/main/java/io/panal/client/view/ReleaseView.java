@@ -1,6 +1,7 @@
 package io.panal.client.view;
 
 import io.panal.client.json.JsonObject;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -10,17 +11,8 @@ public final class ReleaseView extends JsonObject {
         super(json.map());
     }
 
-    public static List<ReleaseView> listOf(List<JsonObject> objects) {
-        return wrapAll(objects, ReleaseView::new);
-    }
-
     public static ReleaseView none() {
         return new ReleaseView(empty());
-    }
-
-    @Override
-    public ReleaseView copy() {
-        return new ReleaseView(super.copy());
     }
 
     public boolean isAbandoned() {
@@ -67,16 +59,8 @@ public final class ReleaseView extends JsonObject {
         return has("Source");
     }
 
-    public JsonObject source() {
-        return tree("Source");
-    }
-
-    public String sourceCommit() {
-        return text("Source.Commit");
-    }
-
-    public String sourceMessage() {
-        return text("Source.Message");
+    public Source source() {
+        return new Source(tree("Source"));
     }
 
     public boolean hasSymptom() {
@@ -85,5 +69,32 @@ public final class ReleaseView extends JsonObject {
 
     public String verdict() {
         return text("Verdict");
+    }
+
+    public Instant creationTime() {
+        return time("CreatedAt");
+    }
+
+    /// The commit from which a release was deployed.
+    public static final class Source extends JsonObject {
+        public Source(JsonObject json) {
+            super(json.map());
+        }
+
+        public String commit() {
+            return text("Commit");
+        }
+
+        public String message() {
+            return text("Message");
+        }
+
+        public String subject() {
+            return text("Subject");
+        }
+
+        public boolean isDirty() {
+            return isTrue("Dirty");
+        }
     }
 }

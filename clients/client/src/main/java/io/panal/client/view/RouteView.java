@@ -17,11 +17,6 @@ public final class RouteView extends JsonObject {
         return new RouteView(empty());
     }
 
-    @Override
-    public RouteView copy() {
-        return new RouteView(super.copy());
-    }
-
     public boolean isAsleep() {
         return isTrue("Asleep");
     }
@@ -70,20 +65,8 @@ public final class RouteView extends JsonObject {
         return text("Traffic.Failure");
     }
 
-    public JsonObject trafficRecent() {
-        return tree("Traffic.Recent");
-    }
-
-    public long trafficRecentErrors() {
-        return number("Traffic.Recent.Errors");
-    }
-
-    public long trafficRecentRequests() {
-        return number("Traffic.Recent.Requests");
-    }
-
-    public long trafficRecentTimeouts() {
-        return number("Traffic.Recent.Timeouts");
+    public RequestsView trafficRecent() {
+        return new RequestsView(tree("Traffic.Recent"));
     }
 
     public boolean isInMaintenance() {

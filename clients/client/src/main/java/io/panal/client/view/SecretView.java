@@ -1,6 +1,7 @@
 package io.panal.client.view;
 
 import io.panal.client.json.JsonObject;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -16,11 +17,6 @@ public final class SecretView extends JsonObject {
 
     public static SecretView none() {
         return new SecretView(empty());
-    }
-
-    @Override
-    public SecretView copy() {
-        return new SecretView(super.copy());
     }
 
     public boolean hasAlertsDeliveredAt() {
@@ -43,31 +39,66 @@ public final class SecretView extends JsonObject {
         return text("ID");
     }
 
-    public JsonObject spec() {
-        return tree("Spec");
+    public Spec spec() {
+        return new Spec(tree("Spec"));
     }
 
     public String data() {
-        return text("Spec.Data");
-    }
-
-    public String driverName() {
-        return text("Spec.Driver.Name");
+        return spec().data();
     }
 
     public Map<String, String> labels() {
-        return strings("Spec.Labels");
+        return spec().labels();
     }
 
     public String name() {
-        return text("Spec.Name");
-    }
-
-    public String templatingName() {
-        return text("Spec.Templating.Name");
+        return spec().name();
     }
 
     public long version() {
         return number("Version.Index");
+    }
+
+    public String updatedAt() {
+        return text("UpdatedAt");
+    }
+
+    public Instant creationTime() {
+        return time("CreatedAt");
+    }
+
+    /// The spec of a secret or a config, as a request sends it. A secret's response has no data.
+    public static final class Spec extends JsonObject {
+        public Spec(JsonObject json) {
+            super(json.map());
+        }
+
+        public String data() {
+            return text("Data");
+        }
+
+        public String driverName() {
+            return text("Driver.Name");
+        }
+
+        public Map<String, String> labels() {
+            return strings("Labels");
+        }
+
+        public String name() {
+            return text("Name");
+        }
+
+        public String templatingName() {
+            return text("Templating.Name");
+        }
+
+        public boolean hasDriverName() {
+            return has("Driver.Name");
+        }
+
+        public static List<Spec> listOf(List<JsonObject> objects) {
+            return wrapAll(objects, Spec::new);
+        }
     }
 }

@@ -35,95 +35,71 @@ public final class ServiceSpecView extends JsonObject {
     }
 
     public List<PortView> ports() {
-        return PortView.listOf(trees("EndpointSpec.Ports"));
+        return wrapAll(trees("EndpointSpec.Ports"), PortView::new);
     }
 
     public Map<String, String> labels() {
         return strings("Labels");
     }
 
-    public JsonObject mode() {
-        return tree("Mode");
+    public Mode mode() {
+        return new Mode(tree("Mode"));
     }
 
     public JsonObject replicated() {
-        return tree("Mode.Replicated");
+        return mode().replicated();
     }
 
     public JsonObject replicatedJob() {
-        return tree("Mode.ReplicatedJob");
+        return mode().replicatedJob();
     }
 
     public String name() {
         return text("Name");
     }
 
-    public List<JsonObject> legacyNetworks() {
-        return trees("Networks");
+    public List<TaskSpecView.Attachment> legacyNetworks() {
+        return wrapAll(trees("Networks"), TaskSpecView.Attachment::new);
     }
 
-    public JsonObject rollbackConfig() {
-        return tree("RollbackConfig");
+    public UpdateConfig rollbackConfig() {
+        return new UpdateConfig(tree("RollbackConfig"));
     }
 
-    public JsonObject taskTemplate() {
-        return tree("TaskTemplate");
+    public TaskSpecView taskTemplate() {
+        return new TaskSpecView(tree("TaskTemplate"));
     }
 
-    public JsonObject containerSpec() {
-        return tree("TaskTemplate.ContainerSpec");
-    }
-
-    public List<JsonObject> configs() {
-        return trees("TaskTemplate.ContainerSpec.Configs");
+    public ContainerSpecView containerSpec() {
+        return taskTemplate().containerSpec();
     }
 
     public String image() {
-        return text("TaskTemplate.ContainerSpec.Image");
+        return containerSpec().image();
     }
 
     public List<MountView> mounts() {
-        return MountView.listOf(trees("TaskTemplate.ContainerSpec.Mounts"));
+        return containerSpec().mounts();
     }
 
-    public List<JsonObject> secrets() {
-        return trees("TaskTemplate.ContainerSpec.Secrets");
+    public List<ContainerSpecView.Reference> secrets() {
+        return containerSpec().secrets();
     }
 
-    public String logDriverName() {
-        return text("TaskTemplate.LogDriver.Name");
-    }
-
-    public List<JsonObject> networks() {
-        return trees("TaskTemplate.Networks");
+    public List<TaskSpecView.Attachment> networks() {
+        return taskTemplate().networks();
     }
 
     public List<String> constraints() {
-        return texts("TaskTemplate.Placement.Constraints");
+        return taskTemplate().placement().constraints();
     }
 
-    public boolean hasPlatforms() {
-        return has("TaskTemplate.Placement.Platforms");
+    public List<PlatformView> platforms() {
+        return taskTemplate().placement().platforms();
     }
 
-    public List<JsonObject> platforms() {
-        return trees("TaskTemplate.Placement.Platforms");
-    }
-
-    public List<JsonObject> preferences() {
-        return trees("TaskTemplate.Placement.Preferences");
-    }
-
-    public JsonObject resources() {
-        return tree("TaskTemplate.Resources");
-    }
-
-    public JsonObject updateConfig() {
-        return tree("UpdateConfig");
-    }
-
-    public String updateOrder() {
-        return text("UpdateConfig.Order");
+    public UpdateConfig updateConfig() {
+        return new UpdateConfig(tree("UpdateConfig"));
     }
 
     /// Returns the name without the stack's prefix.
@@ -135,7 +111,7 @@ public final class ServiceSpecView extends JsonObject {
     /// Returns a copy of the container's variables that have a value, by name.
     public Map<String, String> variables() {
         Map<String, String> variables = new TreeMap<>();
-        for (String pair : containerSpec().texts("Env")) {
+        for (String pair : containerSpec().env()) {
             int equals = pair.indexOf('=');
             if (equals >= 0) {
                 variables.put(pair.substring(0, equals), pair.substring(equals + 1));
@@ -150,11 +126,89 @@ public final class ServiceSpecView extends JsonObject {
                 .put(
                         "Env",
                         Stream.concat(
-                                        containerSpec().texts("Env").stream()
+                                        containerSpec().env().stream()
                                                 .filter(name -> !name.contains("=") && !variables.containsKey(name)),
                                         variables.entrySet().stream()
                                                 .map(pair -> pair.getKey() + "=" + pair.getValue()))
                                 .sorted()
                                 .toList());
+    }
+
+    public String endpointSpecMode() {
+        return text("EndpointSpec.Mode");
+    }
+
+    public JsonObject labelsObject() {
+        return tree("Labels");
+    }
+
+    /// How many tasks a service has, and whether they end.
+    public static final class Mode extends JsonObject {
+        public Mode(JsonObject json) {
+            super(json.map());
+        }
+
+        public boolean isGlobal() {
+            return has("Global");
+        }
+
+        public boolean isGlobalJob() {
+            return has("GlobalJob");
+        }
+
+        public boolean isReplicated() {
+            return has("Replicated");
+        }
+
+        public boolean hasReplicas() {
+            return has("Replicated.Replicas");
+        }
+
+        public long replicas() {
+            return number("Replicated.Replicas");
+        }
+
+        public boolean isReplicatedJob() {
+            return has("ReplicatedJob");
+        }
+
+        public long maxConcurrent() {
+            return number("ReplicatedJob.MaxConcurrent");
+        }
+
+        public long totalCompletions() {
+            return number("ReplicatedJob.TotalCompletions");
+        }
+
+        public JsonObject replicated() {
+            return tree("Replicated");
+        }
+
+        public JsonObject replicatedJob() {
+            return tree("ReplicatedJob");
+        }
+    }
+
+    /// How an update or a rollback replaces tasks.
+    public static final class UpdateConfig extends JsonObject {
+        public UpdateConfig(JsonObject json) {
+            super(json.map());
+        }
+
+        public long monitorNanos() {
+            return number("Monitor");
+        }
+
+        public String order() {
+            return text("Order");
+        }
+
+        public long delayNanos() {
+            return number("Delay");
+        }
+
+        public double maxFailureRatio() {
+            return decimal("MaxFailureRatio");
+        }
     }
 }

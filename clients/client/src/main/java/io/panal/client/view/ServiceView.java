@@ -1,10 +1,14 @@
 package io.panal.client.view;
 
+import io.panal.api.condition.Progress;
+import io.panal.api.condition.ServiceCondition;
 import io.panal.api.model.Service.UpdateState;
 import io.panal.client.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /// A service, as `GET /services` lists it.
 public final class ServiceView extends JsonObject {
@@ -29,16 +33,12 @@ public final class ServiceView extends JsonObject {
         return has("Condition");
     }
 
-    public JsonObject condition() {
-        return tree("Condition");
-    }
-
     public boolean hasFailures() {
         return has("Condition.Failures");
     }
 
     public List<PortView> ports() {
-        return PortView.listOf(trees("Endpoint.Ports"));
+        return wrapAll(trees("Endpoint.Ports"), PortView::new);
     }
 
     public boolean hasFailed() {
@@ -69,20 +69,8 @@ public final class ServiceView extends JsonObject {
         return new ServiceSpecView(tree("PreviousSpec"));
     }
 
-    public JsonObject previousContainerSpec() {
-        return tree("PreviousSpec.TaskTemplate.ContainerSpec");
-    }
-
-    public JsonObject serviceStatus() {
-        return tree("ServiceStatus");
-    }
-
-    public long desiredTasks() {
-        return number("ServiceStatus.DesiredTasks");
-    }
-
-    public String waitsFor() {
-        return text("ServiceStatus.WaitsFor");
+    public Counts serviceStatus() {
+        return new Counts(tree("ServiceStatus"));
     }
 
     public boolean hasSpec() {
@@ -93,136 +81,48 @@ public final class ServiceView extends JsonObject {
         return new ServiceSpecView(tree("Spec"));
     }
 
-    public String endpointMode() {
-        return text("Spec.EndpointSpec.Mode");
-    }
-
     public Map<String, String> labels() {
-        return strings("Spec.Labels");
+        return spec().labels();
     }
 
-    public JsonObject mode() {
-        return tree("Spec.Mode");
+    public ServiceSpecView.Mode mode() {
+        return spec().mode();
     }
 
     public boolean isGlobal() {
-        return has("Spec.Mode.Global");
-    }
-
-    public boolean isGlobalJob() {
-        return has("Spec.Mode.GlobalJob");
+        return spec().mode().isGlobal();
     }
 
     public boolean isReplicated() {
-        return has("Spec.Mode.Replicated");
-    }
-
-    public JsonObject replicated() {
-        return tree("Spec.Mode.Replicated");
-    }
-
-    public boolean hasReplicas() {
-        return has("Spec.Mode.Replicated.Replicas");
+        return spec().mode().isReplicated();
     }
 
     public long replicas() {
-        return number("Spec.Mode.Replicated.Replicas");
-    }
-
-    public boolean isReplicatedJob() {
-        return has("Spec.Mode.ReplicatedJob");
-    }
-
-    public JsonObject replicatedJob() {
-        return tree("Spec.Mode.ReplicatedJob");
-    }
-
-    public long maxConcurrent() {
-        return number("Spec.Mode.ReplicatedJob.MaxConcurrent");
-    }
-
-    public long totalCompletions() {
-        return number("Spec.Mode.ReplicatedJob.TotalCompletions");
+        return spec().mode().replicas();
     }
 
     public String name() {
-        return text("Spec.Name");
-    }
-
-    public JsonObject taskTemplate() {
-        return tree("Spec.TaskTemplate");
-    }
-
-    public JsonObject containerSpec() {
-        return tree("Spec.TaskTemplate.ContainerSpec");
+        return spec().name();
     }
 
     public String image() {
-        return text("Spec.TaskTemplate.ContainerSpec.Image");
-    }
-
-    public boolean hasMounts() {
-        return has("Spec.TaskTemplate.ContainerSpec.Mounts");
-    }
-
-    public List<MountView> mounts() {
-        return MountView.listOf(trees("Spec.TaskTemplate.ContainerSpec.Mounts"));
-    }
-
-    public List<JsonObject> secrets() {
-        return trees("Spec.TaskTemplate.ContainerSpec.Secrets");
-    }
-
-    public boolean hasTty() {
-        return isTrue("Spec.TaskTemplate.ContainerSpec.TTY");
-    }
-
-    public long forceUpdate() {
-        return number("Spec.TaskTemplate.ForceUpdate");
-    }
-
-    public List<JsonObject> networks() {
-        return trees("Spec.TaskTemplate.Networks");
-    }
-
-    public long maxReplicas() {
-        return number("Spec.TaskTemplate.Placement.MaxReplicas");
-    }
-
-    public List<JsonObject> platforms() {
-        return trees("Spec.TaskTemplate.Placement.Platforms");
-    }
-
-    public JsonObject restartPolicy() {
-        return tree("Spec.TaskTemplate.RestartPolicy");
-    }
-
-    public String restartCondition() {
-        return text("Spec.TaskTemplate.RestartPolicy.Condition");
-    }
-
-    public long monitorNanos() {
-        return number("Spec.UpdateConfig.Monitor");
+        return spec().image();
     }
 
     public boolean isStopped() {
         return isTrue("Stopped");
     }
 
-    public JsonObject updateStatus() {
-        return tree("UpdateStatus");
+    public UpdateStatus updateStatus() {
+        return new UpdateStatus(tree("UpdateStatus"));
     }
 
     public String updateMessage() {
-        return text("UpdateStatus.Message");
-    }
-
-    public Instant updateStartedAt() {
-        return time("UpdateStatus.StartedAt");
+        return updateStatus().message();
     }
 
     public String updateStateWord() {
-        return text("UpdateStatus.State");
+        return updateStatus().state();
     }
 
     public String updatedAt() {
@@ -268,5 +168,89 @@ public final class ServiceView extends JsonObject {
     /// Returns whether an update or a rollback is paused.
     public boolean isPaused() {
         return hasUpdateState(UpdateState.PAUSED, UpdateState.ROLLBACK_PAUSED);
+    }
+
+    /// Returns the condition that a manager has sent; empty unless the request asked for it, and from Docker.
+    public Optional<ServiceCondition> condition() {
+        if (!has("Condition")) {
+            return Optional.empty();
+        }
+        JsonObject condition = tree("Condition");
+        JsonObject failures = condition.tree("Failures");
+        return Optional.of(new ServiceCondition(
+                ServiceCondition.State.valueOf(condition.text("State").toUpperCase(Locale.ROOT)),
+                condition.number("Desired"),
+                condition.number("Running"),
+                condition.number("Completed"),
+                failures.map().isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(new ServiceCondition.Failures(
+                                failures.number("Count"),
+                                failures.isTrue("IsAtLeast"),
+                                failures.time("At"),
+                                failures.text("Task"))),
+                condition.texts("Looping"),
+                parseProgress(condition.tree("Serving")),
+                parseProgress(condition.tree("Current"))));
+    }
+
+    private static Progress parseProgress(JsonObject progress) {
+        return new Progress(
+                progress.number("Running"),
+                progress.number("Finished"),
+                progress.number("Desired"),
+                progress.texts("Lacking"),
+                Progress.Obstacle.valueOf(progress.text("Obstacle").toUpperCase(Locale.ROOT)),
+                progress.isTrue("KeepsFailing"));
+    }
+
+    /// A service's numbers of tasks, which a list has only on request.
+    public static final class Counts extends JsonObject {
+        public Counts(JsonObject json) {
+            super(json.map());
+        }
+
+        public long desiredTasks() {
+            return number("DesiredTasks");
+        }
+
+        public String waitsFor() {
+            return text("WaitsFor");
+        }
+
+        public long runningTasks() {
+            return number("RunningTasks");
+        }
+
+        public long completedTasks() {
+            return number("CompletedTasks");
+        }
+    }
+
+    /// The state of the last update or rollback.
+    public static final class UpdateStatus extends JsonObject {
+        public UpdateStatus(JsonObject json) {
+            super(json.map());
+        }
+
+        public String message() {
+            return text("Message");
+        }
+
+        public Instant startedAt() {
+            return time("StartedAt");
+        }
+
+        public String state() {
+            return text("State");
+        }
+
+        public String completedAt() {
+            return text("CompletedAt");
+        }
+
+        public String startedAtText() {
+            return text("StartedAt");
+        }
     }
 }

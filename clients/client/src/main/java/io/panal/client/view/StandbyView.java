@@ -9,19 +9,6 @@ public final class StandbyView extends JsonObject {
         super(json.map());
     }
 
-    public static List<StandbyView> listOf(List<JsonObject> objects) {
-        return wrapAll(objects, StandbyView::new);
-    }
-
-    public static StandbyView none() {
-        return new StandbyView(empty());
-    }
-
-    @Override
-    public StandbyView copy() {
-        return new StandbyView(super.copy());
-    }
-
     public boolean hasCopiedAt() {
         return has("CopiedAt");
     }

@@ -10,17 +10,8 @@ public final class SwarmView extends JsonObject {
         super(json.map());
     }
 
-    public static List<SwarmView> listOf(List<JsonObject> objects) {
-        return wrapAll(objects, SwarmView::new);
-    }
-
     public static SwarmView none() {
         return new SwarmView(empty());
-    }
-
-    @Override
-    public SwarmView copy() {
-        return new SwarmView(super.copy());
     }
 
     public long dataPathPort() {
@@ -51,35 +42,81 @@ public final class SwarmView extends JsonObject {
         return isTrue("RootRotationInProgress");
     }
 
-    public JsonObject spec() {
-        return tree("Spec");
-    }
-
-    public boolean isAutolocked() {
-        return isTrue("Spec.EncryptionConfig.AutoLockManagers");
+    public Spec spec() {
+        return new Spec(tree("Spec"));
     }
 
     public Map<String, String> labels() {
         return strings("Spec.Labels");
     }
 
-    public long taskHistoryRetentionLimit() {
-        return number("Spec.Orchestration.TaskHistoryRetentionLimit");
-    }
-
     public long subnetSize() {
         return number("SubnetSize");
     }
 
-    public JsonObject tlsInfo() {
-        return tree("TLSInfo");
-    }
-
-    public String trustRoot() {
-        return text("TLSInfo.TrustRoot");
+    public TlsInfoView tlsInfo() {
+        return new TlsInfoView(tree("TLSInfo"));
     }
 
     public long version() {
         return number("Version.Index");
+    }
+
+    /// The swarm's settings.
+    public static final class Spec extends JsonObject {
+        public Spec(JsonObject json) {
+            super(json.map());
+        }
+
+        public boolean isAutolocked() {
+            return isTrue("EncryptionConfig.AutoLockManagers");
+        }
+
+        public long taskHistoryRetentionLimit() {
+            return number("Orchestration.TaskHistoryRetentionLimit");
+        }
+
+        public long snapshotInterval() {
+            return number("Raft.SnapshotInterval");
+        }
+
+        public long heartbeatTick() {
+            return number("Raft.HeartbeatTick");
+        }
+
+        public long electionTick() {
+            return number("Raft.ElectionTick");
+        }
+
+        public long heartbeatPeriodNanos() {
+            return number("Dispatcher.HeartbeatPeriod");
+        }
+
+        public long certificateExpiryNanos() {
+            return number("CAConfig.NodeCertExpiry");
+        }
+
+        public long forceRotate() {
+            return number("CAConfig.ForceRotate");
+        }
+
+        public List<ExternalCa> externalCas() {
+            return wrapAll(trees("CAConfig.ExternalCAs"), ExternalCa::new);
+        }
+    }
+
+    /// A CA outside the swarm that signs the nodes' certificates.
+    public static final class ExternalCa extends JsonObject {
+        public ExternalCa(JsonObject json) {
+            super(json.map());
+        }
+
+        public String protocol() {
+            return text("Protocol");
+        }
+
+        public String url() {
+            return text("URL");
+        }
     }
 }

@@ -19,11 +19,6 @@ public final class TaskView extends JsonObject {
         return new TaskView(empty());
     }
 
-    @Override
-    public TaskView copy() {
-        return new TaskView(super.copy());
-    }
-
     public boolean hasCrashLoop() {
         return has("CrashLoop");
     }
@@ -72,36 +67,8 @@ public final class TaskView extends JsonObject {
         return number("Slot");
     }
 
-    public JsonObject spec() {
-        return tree("Spec");
-    }
-
-    public JsonObject containerSpec() {
-        return tree("Spec.ContainerSpec");
-    }
-
-    public List<String> healthcheckTest() {
-        return texts("Spec.ContainerSpec.Healthcheck.Test");
-    }
-
-    public String image() {
-        return text("Spec.ContainerSpec.Image");
-    }
-
-    public boolean hasTty() {
-        return isTrue("Spec.ContainerSpec.TTY");
-    }
-
-    public String attachedContainerId() {
-        return text("Spec.NetworkAttachmentSpec.ContainerID");
-    }
-
-    public List<JsonObject> networks() {
-        return trees("Spec.Networks");
-    }
-
-    public JsonObject status() {
-        return tree("Status");
+    public TaskSpecView spec() {
+        return new TaskSpecView(tree("Spec"));
     }
 
     public String containerId() {
@@ -125,7 +92,7 @@ public final class TaskView extends JsonObject {
     }
 
     public List<PortView> ports() {
-        return PortView.listOf(trees("Status.PortStatus.Ports"));
+        return wrapAll(trees("Status.PortStatus.Ports"), PortView::new);
     }
 
     public String stateWord() {

@@ -18,11 +18,6 @@ public final class VolumeView extends JsonObject {
         return new VolumeView(empty());
     }
 
-    @Override
-    public VolumeView copy() {
-        return new VolumeView(super.copy());
-    }
-
     public boolean hasAwaitedNodes() {
         return has("AwaitedNodes");
     }
@@ -71,36 +66,24 @@ public final class VolumeView extends JsonObject {
         return strings("Labels");
     }
 
-    public JsonObject lastBackup() {
-        return tree("LastBackup");
+    public Outcome lastBackup() {
+        return new Outcome(tree("LastBackup"));
     }
 
-    public JsonObject lastCheck() {
-        return tree("LastCheck");
+    public Outcome lastCheck() {
+        return new Outcome(tree("LastCheck"));
     }
 
     public boolean hasLastGoodBackup() {
         return has("LastGoodBackup");
     }
 
-    public JsonObject lastGoodBackup() {
-        return tree("LastGoodBackup");
+    public Outcome lastGoodBackup() {
+        return new Outcome(tree("LastGoodBackup"));
     }
 
-    public String lastGoodBackupAt() {
-        return text("LastGoodBackup.At");
-    }
-
-    public String lastGoodBackupId() {
-        return text("LastGoodBackup.ID");
-    }
-
-    public String lastGoodBackupSnapshot() {
-        return text("LastGoodBackup.Snapshot");
-    }
-
-    public JsonObject lastGoodCheck() {
-        return tree("LastGoodCheck");
+    public Outcome lastGoodCheck() {
+        return new Outcome(tree("LastGoodCheck"));
     }
 
     public JsonObject lastTakeover() {
@@ -111,16 +94,8 @@ public final class VolumeView extends JsonObject {
         return has("LastTakeover.LossSeconds");
     }
 
-    public JsonObject lastTransfer() {
-        return tree("LastTransfer");
-    }
-
-    public String lastTransferError() {
-        return text("LastTransfer.Error");
-    }
-
-    public String lastTransferId() {
-        return text("LastTransfer.ID");
+    public Outcome lastTransfer() {
+        return new Outcome(tree("LastTransfer"));
     }
 
     public boolean movesAtDrain() {
@@ -175,64 +150,24 @@ public final class VolumeView extends JsonObject {
         return new StandbyView(tree("Standby"));
     }
 
-    public boolean hasStandbyCopiedAt() {
-        return has("Standby.CopiedAt");
-    }
-
-    public String standbyCopiedAt() {
-        return text("Standby.CopiedAt");
-    }
-
-    public long standbyIntervalSeconds() {
-        return number("Standby.IntervalSeconds");
-    }
-
-    public String standbyNodeId() {
-        return text("Standby.NodeID");
-    }
-
-    public String standbyRefusal() {
-        return text("Standby.Refusal");
-    }
-
     public String state() {
         return text("State");
     }
 
-    public List<JsonObject> tasks() {
-        return trees("Tasks");
+    public List<Task> tasks() {
+        return wrapAll(trees("Tasks"), Task::new);
     }
 
     public boolean hasTransfer() {
         return has("Transfer");
     }
 
-    public JsonObject transfer() {
-        return tree("Transfer");
-    }
-
-    public long transferDoneBytes() {
-        return number("Transfer.DoneBytes");
-    }
-
-    public String transferHostname() {
-        return text("Transfer.Hostname");
+    public Transfer transfer() {
+        return new Transfer(tree("Transfer"));
     }
 
     public String transferId() {
-        return text("Transfer.ID");
-    }
-
-    public String transferKind() {
-        return text("Transfer.Kind");
-    }
-
-    public String transferPhase() {
-        return text("Transfer.Phase");
-    }
-
-    public long transferTotalBytes() {
-        return number("Transfer.TotalBytes");
+        return transfer().id();
     }
 
     public List<JsonObject> users() {
@@ -245,5 +180,129 @@ public final class VolumeView extends JsonObject {
 
     public String waitsFor() {
         return text("WaitsFor");
+    }
+
+    /// How a transfer, a backup or a check has ended.
+    public static final class Outcome extends JsonObject {
+        public Outcome(JsonObject json) {
+            super(json.map());
+        }
+
+        public String endedAt() {
+            return text("At");
+        }
+
+        public String id() {
+            return text("ID");
+        }
+
+        public String snapshot() {
+            return text("Snapshot");
+        }
+
+        public String error() {
+            return text("Error");
+        }
+
+        public boolean isNearlyEmpty() {
+            return isTrue("IsNearlyEmpty");
+        }
+
+        public String warning() {
+            return text("Warning");
+        }
+
+        public boolean hasEnded() {
+            return has("At");
+        }
+
+        public boolean isCancelled() {
+            return isTrue("IsCancelled");
+        }
+    }
+
+    /// A task that uses the volume, or waits for it.
+    public static final class Task extends JsonObject {
+        public Task(JsonObject json) {
+            super(json.map());
+        }
+
+        public String service() {
+            return text("Service");
+        }
+
+        public String state() {
+            return text("State");
+        }
+
+        public String error() {
+            return text("Error");
+        }
+
+        public boolean isBlocked() {
+            return isTrue("IsBlocked");
+        }
+    }
+
+    /// The copy, move or restore of a volume that is under way.
+    public static final class Transfer extends JsonObject {
+        public Transfer(JsonObject json) {
+            super(json.map());
+        }
+
+        public long doneBytes() {
+            return number("DoneBytes");
+        }
+
+        public String hostname() {
+            return text("Hostname");
+        }
+
+        public String id() {
+            return text("ID");
+        }
+
+        public String kind() {
+            return text("Kind");
+        }
+
+        public String phase() {
+            return text("Phase");
+        }
+
+        public long totalBytes() {
+            return number("TotalBytes");
+        }
+    }
+
+    /// A volume's files on one node, which the swarm could adopt.
+    public static final class Copy extends JsonObject {
+        public Copy(JsonObject json) {
+            super(json.map());
+        }
+
+        public String hostname() {
+            return text("Hostname");
+        }
+
+        public String name() {
+            return text("Name");
+        }
+
+        public String kind() {
+            return text("Kind");
+        }
+
+        public String writtenAt() {
+            return text("WrittenAt");
+        }
+
+        public long sizeBytes() {
+            return number("SizeBytes");
+        }
+
+        public static List<Copy> listOf(List<JsonObject> objects) {
+            return wrapAll(objects, Copy::new);
+        }
     }
 }

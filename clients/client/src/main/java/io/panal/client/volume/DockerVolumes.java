@@ -6,6 +6,7 @@ import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.DockerHostView;
 import io.panal.client.view.VolumeView;
 import java.io.IOException;
 import java.util.List;
@@ -84,19 +85,18 @@ public final class DockerVolumes {
     /// Fetches Docker's volumes through a Panal daemon: of all nodes from a manager, otherwise of the daemon's own
     /// server.
     public static Listing list(EngineClient engine) throws IOException {
-        List<JsonObject> nodes = engine.list(Operation.DOCKER_VOLUME_LIST);
+        List<DockerHostView> nodes = DockerHostView.listOf(engine.list(Operation.DOCKER_VOLUME_LIST));
         return new Listing(
                 nodes.stream()
-                        .flatMap(node -> VolumeView.listOf(node.trees("Volumes")).stream()
-                                .map(volume -> parseVolume(node, volume)))
+                        .flatMap(node -> node.volumes().stream().map(volume -> parseVolume(node, volume)))
                         .toList(),
                 nodes.stream()
-                        .filter(node -> !node.text("Error").isEmpty())
-                        .map(node -> new FailedNode(node.text("NodeID"), node.text("Hostname"), node.text("Error")))
+                        .filter(node -> !node.error().isEmpty())
+                        .map(node -> new FailedNode(node.nodeId(), node.hostname(), node.error()))
                         .toList(),
                 nodes.stream()
-                        .filter(node -> node.text("Error").isEmpty() && !node.isTrue("KnowsUsers"))
-                        .map(node -> node.text("Hostname"))
+                        .filter(node -> node.error().isEmpty() && !node.knowsUsers())
+                        .map(node -> node.hostname())
                         .toList(),
                 collectWithHostnames(nodes, "Containers"),
                 collectWithHostnames(nodes, "Guests"));
@@ -104,16 +104,16 @@ public final class DockerVolumes {
 
     /// Collects the entries of an array field from all nodes' reports, and adds the node's `Hostname` to each
     /// entry.
-    private static List<JsonObject> collectWithHostnames(List<JsonObject> nodes, String field) {
+    private static List<JsonObject> collectWithHostnames(List<DockerHostView> nodes, String field) {
         return nodes.stream()
-                .flatMap(node -> node.trees(field).stream().map(entry -> entry.put("Hostname", node.text("Hostname"))))
+                .flatMap(node -> node.trees(field).stream().map(entry -> entry.put("Hostname", node.hostname())))
                 .toList();
     }
 
-    private static ListedVolume parseVolume(JsonObject node, VolumeView volume) {
+    private static ListedVolume parseVolume(DockerHostView node, VolumeView volume) {
         return new ListedVolume(
-                node.text("NodeID"),
-                node.text("Hostname"),
+                node.nodeId(),
+                node.hostname(),
                 volume.name(),
                 State.valueOf(volume.state().toUpperCase(Locale.ROOT)),
                 volume.obstacle(),

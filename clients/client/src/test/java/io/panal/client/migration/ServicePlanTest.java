@@ -3,6 +3,7 @@ package io.panal.client.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.NetworkView;
 import io.panal.client.view.NodeView;
 import io.panal.client.view.ServiceView;
 import io.panal.client.view.SwarmView;
@@ -95,7 +96,14 @@ class ServicePlanTest {
         JsonObject ingress = JsonObject.empty().put("Ingress", true);
         ingress.make("IPAM").put("Config", List.of(Map.of("Subnet", "10.7.0.0/24"), Map.of("Subnet", "10.7.4.0/24")));
         var panal = new Inventory(
-                SwarmView.none(), List.of(), Map.of(), Map.of(), Map.of("mesh", ingress), Map.of(), Map.of(), Map.of());
+                SwarmView.none(),
+                List.of(),
+                Map.of(),
+                Map.of(),
+                Map.of("mesh", new NetworkView(ingress)),
+                Map.of(),
+                Map.of(),
+                Map.of());
         var survey = new MigrationSnapshot(
                 swarm(Map.of("edge", service)),
                 panal,

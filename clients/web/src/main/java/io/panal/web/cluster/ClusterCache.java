@@ -195,7 +195,7 @@ final class ClusterCache {
         serviceTasks.stream()
                 .filter(ListedTask::hasFailed)
                 .forEach(task -> failures.put(task.id(), PictureJson.task(task, down)));
-        ServiceCondition condition = ServiceConditions.parse(service)
+        ServiceCondition condition = service.condition()
                 .orElseGet(() -> new DockerConditions(down::stateOf, now)
                         .derive(
                                 service,

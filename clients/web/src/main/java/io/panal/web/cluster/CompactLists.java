@@ -59,7 +59,7 @@ final class CompactLists {
     private static JsonObject compactService(ServiceView service) {
         ServiceSpecView spec = service.spec();
         spec.put("TaskTemplate", select(spec.taskTemplate(), TEMPLATE_FIELDS).map());
-        spec.tree("Labels")
+        spec.labelsObject()
                 .map()
                 .keySet()
                 .removeIf(key -> !key.startsWith("io.panal.") && !key.equals(PictureJson.STACK_LABEL));

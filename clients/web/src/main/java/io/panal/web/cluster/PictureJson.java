@@ -2,12 +2,13 @@ package io.panal.web.cluster;
 
 import io.panal.api.condition.ServiceCondition;
 import io.panal.api.model.Label;
-import io.panal.client.json.JsonObject;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.MountView;
 import io.panal.client.view.NetworkView;
 import io.panal.client.view.NodeView;
 import io.panal.client.view.PortView;
 import io.panal.client.view.ServiceView;
+import io.panal.client.view.TaskSpecView;
 import io.panal.client.view.TaskView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -75,8 +76,8 @@ final class PictureJson {
                     .put("protocol", port.protocol());
         }
         ArrayNode joined = json.putArray("networks");
-        for (JsonObject network : service.networks()) {
-            joined.add(resolveNetworkId(network.text("Target"), networks));
+        for (TaskSpecView.Attachment network : service.spec().networks()) {
+            joined.add(resolveNetworkId(network.target(), networks));
         }
         json.put("update", service.updateStateWord());
         json.put("updateMessage", service.updateMessage());
@@ -89,12 +90,12 @@ final class PictureJson {
             json.put("scalesByLoad", true);
         }
         json.put("canRollBack", service.hasPreviousSpec());
-        JsonObject container = service.containerSpec();
-        json.set("secrets", names(MountView.listOf(container.trees("Secrets")).stream(), "SecretName"));
-        json.set("configs", names(MountView.listOf(container.trees("Configs")).stream(), "ConfigName"));
+        ContainerSpecView container = service.spec().containerSpec();
+        json.set("secrets", names(container.secrets().stream().map(ContainerSpecView.Reference::secretName)));
+        json.set("configs", names(container.configs().stream().map(ContainerSpecView.Reference::configName)));
         json.set(
                 "volumes",
-                names(MountView.listOf(container.trees("Mounts")).stream().filter(PictureJson::isVolume), "Source"));
+                names(container.mounts().stream().filter(PictureJson::isVolume).map(MountView::source)));
         return json;
     }
 
@@ -104,12 +105,9 @@ final class PictureJson {
     }
 
     /// Collects the distinct, non-empty values of the field `member` into a JSON array.
-    private static ArrayNode names(Stream<MountView> objects, String member) {
+    private static ArrayNode names(Stream<String> all) {
         ArrayNode names = JsonNodeFactory.instance.arrayNode();
-        objects.map(object -> object.text(member))
-                .filter(name -> !name.isEmpty())
-                .distinct()
-                .forEach(names::add);
+        all.filter(name -> !name.isEmpty()).distinct().forEach(names::add);
         return names;
     }
 
@@ -156,7 +154,7 @@ final class PictureJson {
     static Map<String, ObjectNode> tasks(ServiceView service, Collection<ListedTask> tasks, DownNodes down) {
         List<ListedTask> visibleTasks = new ArrayList<>();
         // A job counts its slots from 0, which the API leaves out.
-        boolean isNumbered = service.isReplicatedJob();
+        boolean isNumbered = service.spec().mode().isReplicatedJob();
         Map<String, List<ListedTask>> slots = new LinkedHashMap<>();
         for (ListedTask task : tasks) {
             long number = task.json().slot();
@@ -186,7 +184,7 @@ final class PictureJson {
         json.put("node", task.nodeId());
         json.put("state", listed.state());
         json.put("wanted", task.desiredStateWord());
-        json.put("image", withoutDigest(task.image()));
+        json.put("image", withoutDigest(task.spec().image()));
         json.put("health", health(task));
         json.put("since", task.sinceText());
         json.put("message", task.message());
@@ -204,7 +202,7 @@ final class PictureJson {
     /// In a swarm, a task is running once the health check has succeeded, and ends if the check fails. The API
     /// does not report checks that are defined only in the image.
     private static String health(TaskView task) {
-        List<String> test = task.healthcheckTest();
+        List<String> test = task.spec().containerSpec().healthcheckTest();
         if (test.isEmpty() || test.getFirst().equals("NONE")) {
             return "";
         }
@@ -235,8 +233,8 @@ final class PictureJson {
         ObjectNode json = object(network.id(), network.name());
         json.put("driver", network.driver());
         json.put("scope", network.scope());
-        List<JsonObject> pools = network.subnets();
-        json.put("subnet", pools.isEmpty() ? "" : pools.getFirst().text("Subnet"));
+        List<NetworkView.Range> pools = network.subnets();
+        json.put("subnet", pools.isEmpty() ? "" : pools.getFirst().subnet());
         return json;
     }
 

@@ -6,7 +6,6 @@ import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
-import io.panal.client.json.JsonObject;
 import io.panal.client.view.StandbyView;
 import io.panal.client.view.VolumeView;
 import java.io.IOException;
@@ -175,13 +174,9 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
     }
 
     /// Converts the progress of a volume's move or restore to the dashboard's format.
-    private static Transfer transfer(JsonObject transfer) {
+    private static Transfer transfer(VolumeView.Transfer transfer) {
         return new Transfer(
-                transfer.text("Kind"),
-                transfer.text("Hostname"),
-                transfer.text("Phase"),
-                transfer.number("DoneBytes"),
-                transfer.number("TotalBytes"));
+                transfer.kind(), transfer.hostname(), transfer.phase(), transfer.doneBytes(), transfer.totalBytes());
     }
 
     /// Extracts a volume's backup settings and results for the dashboard. Hides the repository and messages from a
@@ -205,13 +200,13 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
 
     /// Converts the result of a volume's transfer, backup or check; null if none has run. Hides the message from a
     /// read-only user.
-    private static @Nullable Outcome outcome(JsonObject outcome, boolean isReader) {
-        if (!outcome.has("At")) {
+    private static @Nullable Outcome outcome(VolumeView.Outcome outcome, boolean isReader) {
+        if (!outcome.hasEnded()) {
             return null;
         }
-        String error = outcome.text("Error");
-        String result = error.isEmpty() ? "good" : outcome.isTrue("IsCancelled") ? "cancelled" : "failed";
-        String text = error.isEmpty() ? outcome.text("Warning") : error;
-        return new Outcome(outcome.text("At"), result, isReader ? "" : text);
+        String error = outcome.error();
+        String result = error.isEmpty() ? "good" : outcome.isCancelled() ? "cancelled" : "failed";
+        String text = error.isEmpty() ? outcome.warning() : error;
+        return new Outcome(outcome.endedAt(), result, isReader ? "" : text);
     }
 }

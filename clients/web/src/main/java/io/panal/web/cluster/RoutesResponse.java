@@ -64,11 +64,12 @@ public record RoutesResponse(List<RouteEntry> routes, List<FailingNode> nodes) {
                             route.end(),
                             SwarmRoutes.routeProblem(route, now).orElse(""),
                             route.isAsleep(),
-                            route.trafficRecentRequests(),
-                            route.trafficRecentErrors() + route.trafficRecentTimeouts()))
+                            route.trafficRecent().requests(),
+                            route.trafficRecent().errors()
+                                    + route.trafficRecent().timeouts()))
                     .toList();
             List<FailingNode> nodes = survey.nodes().stream()
-                    .map(node -> new FailingNode(node.text("Hostname"), node.text("Problem")))
+                    .map(node -> new FailingNode(node.hostname(), node.problem()))
                     .toList();
             return new RoutesResponse(routes, nodes);
         }

@@ -10,6 +10,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.text.Text;
 import io.panal.client.view.NodeView;
+import io.panal.client.view.PlacementView;
 import io.panal.client.view.TaskView;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,9 +60,10 @@ public final class ServiceDetails {
     /// empty list for Docker, which lacks this endpoint.
     public static List<NodeReason> reasons(DaemonAddress manager, String service) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            return listOrEmptyIfNotFound(engine, PicturePart.NODES, RequestPath.of(Operation.SERVICE_NODES, service))
+            return PlacementView.listOf(listOrEmptyIfNotFound(
+                            engine, PicturePart.NODES, RequestPath.of(Operation.SERVICE_NODES, service)))
                     .stream()
-                    .map(node -> new NodeReason(node.text("ID"), node.text("Hostname"), node.text("Reason")))
+                    .map(node -> new NodeReason(node.id(), node.hostname(), node.reason()))
                     .sorted(Comparator.comparing(NodeReason::name, Text.NATURAL))
                     .toList();
         }

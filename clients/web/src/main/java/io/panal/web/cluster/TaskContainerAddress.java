@@ -33,7 +33,7 @@ public record TaskContainerAddress(DaemonAddress engine, String container) {
             String node = found.nodeId();
             // A manager of Panal passes requests on to other nodes.
             return !OwnRights.read(manager).user().isEmpty()
-                            || node.equals(engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID"))
+                            || node.equals(engine.info().swarm().nodeId())
                     ? new TaskContainerAddress(manager, container)
                     : new TaskContainerAddress(
                             engineOf(manager, new NodeView(engine.get(Operation.NODE_INSPECT, node))), container);

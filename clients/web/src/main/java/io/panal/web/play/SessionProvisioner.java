@@ -2,6 +2,7 @@ package io.panal.web.play;
 
 import io.panal.api.request.Operation;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ContainerSpecView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.machines.Machines;
 import io.panal.machines.model.CommandResult;
@@ -226,11 +227,11 @@ final class SessionProvisioner {
         Map<String, String> configIds = createFiles(manager, Operation.CONFIG_CREATE, template.configs());
         for (Map<String, Object> service : template.services()) {
             ServiceSpecView spec = new ServiceSpecView(JsonObject.of(service).copy());
-            for (JsonObject secret : spec.containerSpec().trees("Secrets")) {
-                secret.put("SecretID", secretIds.getOrDefault(secret.text("SecretName"), ""));
+            for (ContainerSpecView.Reference secret : spec.containerSpec().secrets()) {
+                secret.put("SecretID", secretIds.getOrDefault(secret.secretName(), ""));
             }
-            for (JsonObject config : spec.containerSpec().trees("Configs")) {
-                config.put("ConfigID", configIds.getOrDefault(config.text("ConfigName"), ""));
+            for (ContainerSpecView.Reference config : spec.containerSpec().configs()) {
+                config.put("ConfigID", configIds.getOrDefault(config.configName(), ""));
             }
             JsonObject _ = engines.call(
                     manager, MachineEngines.LONG_TIMEOUT, engine -> engine.post(Operation.SERVICE_CREATE, spec.map()));
@@ -284,7 +285,7 @@ final class SessionProvisioner {
             ids.put(
                     String.valueOf(spec.get("Name")),
                     engines.call(manager, MachineEngines.LONG_TIMEOUT, engine -> engine.post(creation, body))
-                            .text("ID"));
+                            .id());
         }
         return ids;
     }

@@ -55,10 +55,7 @@ final class SwarmEnrollment {
 
     /// Fetches the join tokens from a manager, and adds the manager's address.
     JoinInfo fetchJoinInfo(Machine manager) throws IOException {
-        SwarmView swarm = engines.call(
-                manager.name(),
-                MachineEngines.LONG_TIMEOUT,
-                engine -> new SwarmView(engine.get(Operation.SWARM_INSPECT)));
+        SwarmView swarm = engines.call(manager.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.swarm());
         return new JoinInfo(manager.address() + ":2377", swarm.managerToken(), swarm.workerToken());
     }
 
@@ -124,7 +121,7 @@ final class SwarmEnrollment {
         return engines.call(
                 machine,
                 MachineEngines.LONG_TIMEOUT,
-                engine -> engine.get(Operation.SYSTEM_INFO).text("Swarm.LocalNodeState"));
+                engine -> engine.info().swarm().localNodeState());
     }
 
     /// Replaces the labels of a machine's swarm node, through a manager.

@@ -1,7 +1,7 @@
 package io.panal.web.play;
 
 import io.panal.api.request.Operation;
-import io.panal.client.json.JsonObject;
+import io.panal.client.view.InfoView;
 import io.panal.client.view.NodeView;
 import io.panal.client.view.PortView;
 import io.panal.client.view.ServiceView;
@@ -107,20 +107,19 @@ final class SwarmObserver {
     /// is still looking for its swarm keeps its previous role.
     private Optional<Standing> fetchStanding(MachineName name, Standing before) {
         try {
-            JsonObject swarm = engines.call(
-                            name, MachineEngines.SHORT_TIMEOUT, engine -> engine.get(Operation.SYSTEM_INFO))
-                    .tree("Swarm");
+            InfoView.Membership swarm = engines.call(name, MachineEngines.SHORT_TIMEOUT, engine -> engine.info())
+                    .swarm();
             Set<Integer> ports = positivePorts(
                     engines
                             .call(name, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.CONTAINER_LIST))
                             .stream()
                             .flatMap(container -> PortView.listOf(container.trees("Ports")).stream()),
                     "PublicPort");
-            String role = swarm.isTrue("ControlAvailable") ? "manager" : "worker";
+            String role = swarm.isManager() ? "manager" : "worker";
             return Optional.of(
-                    switch (swarm.text("LocalNodeState")) {
+                    switch (swarm.localNodeState()) {
                         case "inactive" -> new Standing("", "", ports);
-                        case "active" -> new Standing(role, swarm.text("NodeID"), ports);
+                        case "active" -> new Standing(role, swarm.nodeId(), ports);
                         case "locked" -> new Standing("manager", before.nodeId(), ports);
                         default -> new Standing(before.role(), before.nodeId(), ports);
                     });

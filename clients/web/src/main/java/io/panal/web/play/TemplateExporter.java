@@ -8,6 +8,7 @@ import io.panal.client.view.NodeView;
 import io.panal.client.view.SecretView;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
+import io.panal.client.view.TaskSpecView;
 import io.panal.machines.model.MachineName;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,15 +43,14 @@ record TemplateExporter(MachineEngines engines, MachineName manager) {
                 MachineEngines.SHORT_TIMEOUT,
                 engine -> ServiceView.listOf(engine.list(Operation.SERVICE_LIST)))) {
             ServiceSpecView spec = service.spec();
-            for (JsonObject attached : spec.networks()) {
-                String id = attached.text("Target");
+            for (TaskSpecView.Attachment attached : spec.networks()) {
+                String id = attached.target();
                 JsonObject _ = attached.put("Target", networkNames.getOrDefault(id, id));
             }
             services.add(withoutNullFields(spec));
         }
         Map<String, Map<String, String>> labels = new HashMap<>();
-        NodeView.listOf(list(Operation.NODE_LIST))
-                .forEach(node -> labels.put(node.hostname(), node.strings("Spec.Labels")));
+        NodeView.listOf(list(Operation.NODE_LIST)).forEach(node -> labels.put(node.hostname(), node.labels()));
         return new SessionTemplate(
                 name,
                 title,

@@ -6,7 +6,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
-import io.panal.client.json.JsonObject;
+import io.panal.client.view.ForecastView;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -104,11 +104,10 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
                 .with("explain", 1);
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            JsonObject forecast = engine.get(path);
-            for (JsonObject consequence : forecast.trees("Consequences")) {
+            ForecastView forecast = new ForecastView(engine.get(path));
+            for (ForecastView.Consequence consequence : forecast.consequences()) {
                 consequence.put(
-                        "Explanation",
-                        ReasonJson.explain(consequence, consequence.text("Effect"), consequence.text("Cure")));
+                        "Explanation", ReasonJson.explain(consequence, consequence.effect(), consequence.remedy()));
             }
             JsonRecords.respond(call.exchange(), 200, forecast.map());
         } catch (RefusedException refused) {

@@ -8,6 +8,8 @@ import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.client.view.ReleasesView;
+import io.panal.client.view.ScalingView;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -67,9 +69,9 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
     /// Responds with a stack's releases, and the reason of each cause.
     private void respondWithReleases(Call call) throws IOException {
         respond(call, engine -> {
-            JsonObject history = engine.get(RequestPath.of(Operation.STACK_RELEASES, call.name("stack")));
-            history.trees("Releases")
-                    .forEach(release -> release.put("CauseReason", ReasonJson.of(release.text("Cause"))));
+            ReleasesView history =
+                    new ReleasesView(engine.get(RequestPath.of(Operation.STACK_RELEASES, call.name("stack"))));
+            history.releases().forEach(release -> release.put("CauseReason", ReasonJson.of(release.cause())));
             return history.map();
         });
     }
@@ -77,10 +79,10 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
     /// Responds with a service's load, and the reason of each step of its scaling.
     private void respondWithScaling(Call call) throws IOException {
         respond(call, engine -> {
-            JsonObject status = engine.get(RequestPath.of(Operation.SERVICE_SCALING, call.name("service")));
-            status.trees("Steps").forEach(step -> step.put("Why", ReasonJson.of(step.text("Reason"))));
-            return status.put("HoldReason", ReasonJson.of(status.text("History.Hold")))
-                    .map();
+            ScalingView status =
+                    new ScalingView(engine.get(RequestPath.of(Operation.SERVICE_SCALING, call.name("service"))));
+            status.steps().forEach(step -> step.put("Why", ReasonJson.of(step.reason())));
+            return status.put("HoldReason", ReasonJson.of(status.hold())).map();
         });
     }
 

@@ -4,7 +4,6 @@ import io.panal.client.engine.ContainerExec;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
-import io.panal.client.view.ServiceSpecView;
 import io.panal.kernel.system.PseudoTerminal;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,11 +29,11 @@ public final class ContainerProgram implements TerminalProgram {
     /// Starts a command with a terminal in a running container.
     public static ContainerProgram start(
             DaemonAddress daemon, String container, List<String> command, Terminal.Size size) throws IOException {
-        ServiceSpecView spec = new ServiceSpecView(JsonObject.empty()
+        JsonObject spec = JsonObject.empty()
                 .put("Cmd", command)
                 .put("Tty", true)
                 .put("AttachStdin", true)
-                .put("ConsoleSize", List.of((long) size.rows(), (long) size.columns())));
+                .put("ConsoleSize", List.of((long) size.rows(), (long) size.columns()));
         return new ContainerProgram(ContainerExec.start(daemon, container, spec));
     }
 
