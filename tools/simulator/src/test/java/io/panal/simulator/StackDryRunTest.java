@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.Response;
 import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +67,42 @@ class StackDryRunTest {
         String output = client.takeOutput();
         assertThat(status).as(output).isEqualTo(refusal.isEmpty() ? 0 : 1);
         assertThat(output).contains(refusal).doesNotContain("has not checked");
+    }
+
+    @ParameterizedTest(name = "the manager has the dry run: {0}")
+    @CsvSource({"true, 0", "false, 20"})
+    void oneDryRunFindsTheChangedSecretAmongMany(boolean hasDryRun, int expectedProbes) {
+        List<String> names =
+                IntStream.range(0, 20).mapToObj(number -> "S" + number).toList();
+        names.forEach(name -> client.environment().put(name, "content of " + name));
+        String file = "services: {a: {image: web, secrets: %s}}\nsecrets: {%s}"
+                .formatted(
+                        names,
+                        names.stream()
+                                .map("%1$s: {environment: %1$s}"::formatted)
+                                .collect(Collectors.joining(", ")));
+        assertThat(client.deploy(file, "--detach")).as(client::takeOutput).isZero();
+        client.takeOutput();
+        List<String> requests = new ArrayList<>();
+        client.setInterceptor((_, request) -> {
+            requests.add(request);
+            if (!hasDryRun && request.contains("/stacks/check")) {
+                EngineClient.requireSuccess(new Response(404, Map.of(), InputStream.nullInputStream()));
+            }
+        });
+
+        assertThat(client.deploy(file, "--detach")).as(client::takeOutput).isZero();
+        assertThat(client.takeOutput()).doesNotContain("secret");
+        assertThat(requests)
+                .filteredOn(request -> request.matches("POST .*/secrets/.*"))
+                .hasSize(expectedProbes);
+
+        client.environment().put("S7", "other content");
+        assertThat(client.deploy(file, "--detach")).as(client::takeOutput).isZero();
+        assertThat(client.takeOutput().lines().filter(line -> line.startsWith("Creating secret")))
+                .singleElement()
+                .asString()
+                .contains("shop_S7_");
     }
 
     @Test

@@ -70,25 +70,41 @@ record DryRunChecks(EngineClient engine, TargetStack target) {
                 .map(DeploymentStep::subject)
                 .distinct()
                 .collect(Collectors.toMap(subject -> subject, subject -> subject));
-        List<Object> steps = Stream.of(changes.parts(), changes.serviceRemovals(), preparations, changes.services())
-                .flatMap(List::stream)
-                .<Object>map(step -> toJson(step, placeholders).map())
-                .toList();
+        return findRefusals(
+                engine,
+                Stream.of(changes.parts(), changes.serviceRemovals(), preparations, changes.services())
+                        .flatMap(List::stream)
+                        .map(step -> toStep(step, placeholders))
+                        .toList());
+    }
+
+    private Step toStep(DeploymentStep step, Map<String, String> placeholders) {
+        var context = new StepOutcome.RequestContext("", "", target, step.spec().name(), ReleaseSource.NONE);
+        StepOutcome.Request request = StepOutcome.toRequest(step, placeholders, context);
+        return new Step(step.subject(), request.path(), request.body());
+    }
+
+    /// One request of a dry run.
+    ///
+    /// @param subject the name under which a refusal is reported
+    record Step(String subject, RequestPath path, JsonObject body) {
+        private JsonObject toJson() {
+            return JsonObject.empty()
+                    .put("Subject", subject)
+                    .put("Target", path.operation().method() + " " + path)
+                    .put("Body", body);
+        }
+    }
+
+    /// Has the manager try requests without effect, and returns the reason for each refused one, by subject.
+    static Map<String, String> findRefusals(EngineClient engine, List<Step> steps) throws IOException {
+        var body =
+                Map.of("Steps", steps.stream().map(step -> step.toJson().map()).toList());
         Map<String, String> refusals = new LinkedHashMap<>();
-        for (JsonObject refusal :
-                engine.post(Operation.STACK_CHECK, Map.of("Steps", steps)).trees("Refusals")) {
+        for (JsonObject refusal : engine.post(Operation.STACK_CHECK, body).trees("Refusals")) {
             refusals.put(refusal.text("Subject"), refusal.text("Message"));
         }
         return refusals;
-    }
-
-    private JsonObject toJson(DeploymentStep step, Map<String, String> placeholders) {
-        var context = new StepOutcome.RequestContext("", "", target, step.spec().name(), ReleaseSource.NONE);
-        StepOutcome.Request request = StepOutcome.toRequest(step, placeholders, context);
-        return JsonObject.empty()
-                .put("Subject", step.subject())
-                .put("Target", request.path().operation().method() + " " + request.path())
-                .put("Body", request.body());
     }
 
     /// Returns a refusal for each new network whose name a network of the manager's own host has, such as that of

@@ -43,13 +43,45 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
     }
 
     /// A stack's present secrets or configs, by their names with and without the version suffix.
-    private record Stored(Map<String, JsonObject> byName, Map<String, List<SecretView>> byBaseName) {
+    ///
+    /// @param compared whether a secret has its file's content, by ID, as far as that is known in advance
+    private record Stored(
+            Map<String, JsonObject> byName, Map<String, List<SecretView>> byBaseName, Map<String, Boolean> compared) {
         Stored(Map<String, JsonObject> byName) {
             this(
                     byName,
                     byName.values().stream()
                             .map(SecretView::new)
-                            .collect(Collectors.groupingBy(FileVersions::baseName, TreeMap::new, Collectors.toList())));
+                            .collect(Collectors.groupingBy(FileVersions::baseName, TreeMap::new, Collectors.toList())),
+                    Map.of());
+        }
+
+        /// Compares these secrets with their files, because a request for each secret is slow.
+        Stored compareSecrets(ParallelRequests requests, TargetStack target) throws IOException {
+            List<SecretContents.Comparison> comparisons = new ArrayList<>();
+            for (SecretView.Spec file : SecretView.Spec.listOf(target.of(ObjectKind.SECRET))) {
+                List<SecretView> versions = byBaseName.getOrDefault(file.name(), List.of());
+                if (!file.data().isEmpty()
+                        && StackSettings.findNewestStored(versions).isEmpty()) {
+                    versions.forEach(secret -> comparisons.add(new SecretContents.Comparison(secret, file.data())));
+                }
+            }
+            ParallelRequests.EngineCall<Map<String, Boolean>> call =
+                    engine -> SecretContents.compareAll(engine, comparisons);
+            return new Stored(byName, byBaseName, requests.runAll(List.of(call)).getFirst());
+        }
+
+        /// Returns whether an existing secret or config has the data and drivers of the desired file.
+        boolean hasSameContent(EngineClient engine, ObjectKind kind, SecretView object, SecretView.Spec file)
+                throws IOException {
+            boolean sameDrivers = object.spec().templatingName().equals(file.templatingName())
+                    && object.spec().driverName().equals(file.driverName());
+            if (!sameDrivers || kind == ObjectKind.CONFIG) {
+                return sameDrivers && object.data().equals(file.data());
+            }
+            Boolean isEqual = compared.get(object.id());
+            return file.data().isEmpty()
+                    || (isEqual == null ? SecretContents.isEqual(engine, object, file.data()) : isEqual);
         }
     }
 
@@ -58,7 +90,8 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
     static FileVersions read(ParallelRequests requests, TargetStack target, CurrentStack present) throws IOException {
         List<ParallelRequests.EngineCall<FileVersion>> works = new ArrayList<>();
         for (ObjectKind kind : ObjectKind.FILES) {
-            var existing = new Stored(present.of(kind));
+            var stored = new Stored(present.of(kind));
+            Stored existing = kind == ObjectKind.SECRET ? stored.compareSecrets(requests, target) : stored;
             for (SecretView.Spec file : SecretView.Spec.listOf(target.of(kind))) {
                 works.add(engine -> resolveVersion(engine, kind, file, existing));
             }
@@ -105,7 +138,7 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
             if (object.createdAt().compareTo(previous.createdAt()) > 0) {
                 previous = object;
             }
-            if (hasSameContent(engine, kind, object, file)) {
+            if (existing.hasSameContent(engine, kind, object, file)) {
                 return new FileVersion.Existing(object.spec().name(), object);
             }
         }
@@ -117,17 +150,6 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
         JsonObject body = file.copy().put("Name", version);
         body.make("Labels").put(Label.VERSION_OF.key(), name);
         return new FileVersion.ToCreate(version, body, previous);
-    }
-
-    /// Returns whether the existing secret or config `object` has the data and drivers of the desired `file`.
-    private static boolean hasSameContent(EngineClient engine, ObjectKind kind, SecretView object, SecretView.Spec file)
-            throws IOException {
-        boolean sameDrivers = object.spec().templatingName().equals(file.templatingName())
-                && object.spec().driverName().equals(file.driverName());
-        if (!sameDrivers || kind == ObjectKind.CONFIG) {
-            return sameDrivers && object.data().equals(file.data());
-        }
-        return file.data().isEmpty() || SecretContents.isEqual(engine, object, file.data());
     }
 
     /// Returns the content hash for a version's name. A secret's hash is salted with the swarm's ID, so that the

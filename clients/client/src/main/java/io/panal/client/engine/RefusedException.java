@@ -57,14 +57,19 @@ public final class RefusedException extends IOException {
         Kind(String... words) {
             this.messagePattern = Pattern.compile(String.join("|", words));
         }
+
+        /// Classifies a daemon's error message.
+        public static Kind of(String reason) {
+            return Stream.of(values())
+                    .filter(kind -> kind.messagePattern.matcher(reason).find())
+                    .findFirst()
+                    .orElseThrow();
+        }
     }
 
     /// Classifies the error by message. An unrecognized error with status 503 counts as `UNAVAILABLE`.
     public Kind kind() {
-        Kind kind = Stream.of(Kind.values())
-                .filter(candidate -> candidate.messagePattern.matcher(reason).find())
-                .findFirst()
-                .orElseThrow();
+        Kind kind = Kind.of(reason);
         return kind == Kind.OTHER && status == 503 ? Kind.UNAVAILABLE : kind;
     }
 

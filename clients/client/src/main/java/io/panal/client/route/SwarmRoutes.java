@@ -45,18 +45,24 @@ public final class SwarmRoutes {
 
     /// Fetches the proxy status of every node, and adds `ClosedPort` and `Traffic` to each of `routes` in place.
     public static StatusReport fetchStatus(EngineClient engine, List<RouteView> routes) throws IOException {
-        List<ProxyView> nodes = routes.isEmpty() ? List.of() : ProxyView.listOf(engine.list(Operation.ROUTE_PROXIES));
-        Map<String, String> closed = new HashMap<>();
-        for (ProxyView node : nodes) {
-            node.closedPorts().forEach(port -> closed.putIfAbsent(port.route(), port.problem()));
-        }
-        routes.forEach(route -> route.put("ClosedPort", closed.get(route.name())));
+        List<ProxyView> nodes = addClosedPorts(engine, routes);
         Map<String, RouteView> traffic = routes.isEmpty() ? Map.of() : fetchTraffic(engine);
         routes.forEach(route -> route.put(
                 "Traffic", traffic.getOrDefault(route.name(), RouteView.none()).map()));
         return new StatusReport(
                 routes,
                 nodes.stream().filter(node -> nodeProblem(node).isPresent()).toList());
+    }
+
+    /// Fetches the proxy status of every node if there are routes, and adds `ClosedPort` to each route in place.
+    private static List<ProxyView> addClosedPorts(EngineClient engine, List<RouteView> routes) throws IOException {
+        List<ProxyView> nodes = routes.isEmpty() ? List.of() : ProxyView.listOf(engine.list(Operation.ROUTE_PROXIES));
+        Map<String, String> closed = new HashMap<>();
+        for (ProxyView node : nodes) {
+            node.closedPorts().forEach(port -> closed.putIfAbsent(port.route(), port.problem()));
+        }
+        routes.forEach(route -> route.put("ClosedPort", closed.get(route.name())));
+        return nodes;
     }
 
     /// Waits until the proxy of each ready node has followed the start or the end of a maintenance.
@@ -152,7 +158,9 @@ public final class SwarmRoutes {
     /// @param isSelected a filter on service names
     public static void printAddresses(ClientSession session, Predicate<String> isSelected)
             throws CommandFailure, IOException {
-        for (RouteView route : fetchStatus(session.engine()).routes()) {
+        List<RouteView> routes = listRoutes(session.engine());
+        List<ProxyView> _ = addClosedPorts(session.engine(), routes);
+        for (RouteView route : routes) {
             String service = route.service();
             String problem = route.problem();
             if (!isSelected.test(service)) {

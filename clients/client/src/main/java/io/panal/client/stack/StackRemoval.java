@@ -3,6 +3,7 @@ package io.panal.client.stack;
 import io.panal.api.request.Operation.Verb;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
@@ -14,6 +15,7 @@ import io.panal.compose.stack.StackPlan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +28,9 @@ public final class StackRemoval {
     private static final List<String> KINDS_IN_LIST_ORDER = List.of("service", "network", "secret", "config");
     /// The kinds of a stack's objects. Services come first, because services keep the other objects in use.
     private static final List<String> KINDS_IN_REMOVAL_ORDER = List.of("service", "secret", "config", "network");
+
+    /// The number of secrets or configs that are removed before their lines are printed.
+    private static final int FILES_AT_ONCE_MAX = 100;
 
     private StackRemoval() {}
 
@@ -70,13 +75,15 @@ public final class StackRemoval {
             List<String> keptSecrets = new ArrayList<>();
             boolean complete = true;
             for (String kind : KINDS_IN_REMOVAL_ORDER) {
+                List<JsonObject> due = new ArrayList<>();
                 for (JsonObject object : found.getOrDefault(kind, List.of())) {
                     if (object.isTrue("IsNeededByBackups")) {
                         keptSecrets.add(name(object));
                     } else {
-                        complete &= removeObject(session, kind, object);
+                        due.add(object);
                     }
                 }
+                complete &= removeObjects(session, kind, due);
             }
             kept.forEach(session.out()::println);
             describeRemainingSecrets(keptSecrets).forEach(session.out()::println);
@@ -144,18 +151,40 @@ public final class StackRemoval {
         return object.has("Spec.Name") ? object.text("Spec.Name") : object.text("Name");
     }
 
-    /// Removes one object of a stack. Prints the error and returns false if the daemon rejects the request.
-    private static boolean removeObject(ClientSession session, String kind, JsonObject object)
+    /// Removes a stack's objects of one kind. Prints the errors and returns false if the daemon refuses any.
+    private static boolean removeObjects(ClientSession session, String kind, List<JsonObject> objects)
             throws CommandFailure, IOException {
-        session.out().println("Removing " + kind + " " + name(object));
+        // A stack may have hundreds of files, and the leader commits simultaneous requests together.
+        int batchSize = kind.equals("secret") || kind.equals("config") ? FILES_AT_ONCE_MAX : 1;
+        boolean isComplete = true;
+        for (int from = 0; from < objects.size(); from += batchSize) {
+            List<JsonObject> batch = objects.subList(from, Math.min(from + batchSize, objects.size()));
+            List<ParallelRequests.EngineCall<Optional<String>>> removals = new ArrayList<>();
+            batch.forEach(object -> removals.add(engine -> removeObject(engine, kind, object)));
+            Iterator<Optional<String>> errors =
+                    session.requests().runAll(removals).iterator();
+            for (JsonObject object : batch) {
+                session.out().println("Removing " + kind + " " + name(object));
+                Optional<String> error = errors.next();
+                if (error.isPresent()) {
+                    session.out().flush();
+                    session.err().println(error.get());
+                    isComplete = false;
+                }
+            }
+        }
+        return isComplete;
+    }
+
+    /// Removes one object, and returns the error message if the daemon refuses.
+    private static Optional<String> removeObject(EngineClient engine, String kind, JsonObject object)
+            throws IOException {
         String id = object.has("ID") ? object.text("ID") : object.text("Id");
         try {
-            session.engine().delete(Verb.REMOVE.of(kind), id);
-            return true;
+            engine.delete(Verb.REMOVE.of(kind), id);
+            return Optional.empty();
         } catch (RefusedException refused) {
-            session.out().flush();
-            session.err().println("Failed to remove " + kind + " " + id + ": " + refused.getMessage());
-            return false;
+            return Optional.of("Failed to remove " + kind + " " + id + ": " + refused.getMessage());
         }
     }
 }
