@@ -23,8 +23,10 @@ public final class LogPrefixes {
     private final int slotDigits;
     /// Resolves node and service IDs to names.
     private final NameLookups names;
-    /// Caches each task's log prefix, such as `web.1.lru3iqjhxemd@node`, by task ID.
-    private final Map<String, String> origins = new HashMap<>();
+    /// Caches the prefixes by a line's details, which all lines of a task have in common.
+    private final Map<String, String> prefixes = new HashMap<>();
+
+    private final boolean hasTimestamps;
     /// The name to print for a service that no longer exists; empty to look up names from the daemon.
     private String removedService = "";
 
@@ -35,6 +37,7 @@ public final class LogPrefixes {
         this.session = session;
         this.arguments = arguments;
         this.slotDigits = slotDigits;
+        this.hasTimestamps = arguments.isOn("timestamps");
         this.names = new NameLookups(session.engine(), !arguments.isOn("no-resolve"));
     }
 
@@ -47,18 +50,22 @@ public final class LogPrefixes {
     ///
     /// @throws CommandFailure if the line lacks these details
     public String format(String line) throws CommandFailure, IOException {
-        String rest = line;
-        String time = "";
-        if (arguments.isOn("timestamps")) {
-            int blank = rest.indexOf(' ');
-            time = rest.substring(0, blank + 1);
-            rest = rest.substring(blank + 1);
-        }
-        int blank = rest.indexOf(' ');
-        if (blank < 0) {
+        int start = hasTimestamps ? line.indexOf(' ') + 1 : 0;
+        int end = line.indexOf(' ', start);
+        if (end < 0) {
             throw CommandFailure.because("invalid context in log message: " + line.strip());
         }
-        var details = FrameReader.parseDetails(rest.substring(0, blank));
+        String details = line.substring(start, end);
+        String prefix = prefixes.get(details);
+        if (prefix == null) {
+            prefix = formatPrefix(details, line);
+            prefixes.put(details, prefix);
+        }
+        return line.substring(0, start).concat(prefix).concat(line.substring(end + 1));
+    }
+
+    private String formatPrefix(String encodedDetails, String line) throws CommandFailure, IOException {
+        var details = FrameReader.parseDetails(encodedDetails);
         String node = details.remove("com.docker.swarm.node.id");
         String service = details.remove("com.docker.swarm.service.id");
         String task = details.remove("com.docker.swarm.task.id");
@@ -66,23 +73,18 @@ public final class LogPrefixes {
             throw CommandFailure.because("missing node id in details: " + line.strip());
         }
         String extra = arguments.isOn("details") ? LabelColumn.format(details) + " " : "";
-        return time + origin(node, service, task) + "    | " + extra + rest.substring(blank + 1);
+        return origin(node, service, task) + "    | " + extra;
     }
 
-    /// Returns the cached log prefix `service.slot.task@node` for these IDs.
+    /// Returns the log prefix `service.slot.task@node` for these IDs.
     private String origin(String node, String service, String task) throws CommandFailure, IOException {
-        String known = origins.get(task);
-        if (known == null) {
-            String nodeName = names.node(node);
-            String serviceName = removedService.isEmpty() ? names.service(service) : removedService;
-            String slot = fetchSlot(task);
-            String shownTask = arguments.isOn("no-trunc") ? task : Text.shortId(task);
-            String id = arguments.isOn("no-task-ids") ? "" : "." + shownTask;
-            int padding = Math.max(0, slotDigits - slot.length());
-            known = serviceName + "." + slot + id + "@" + nodeName + " ".repeat(padding);
-            origins.put(task, known);
-        }
-        return known;
+        String nodeName = names.node(node);
+        String serviceName = removedService.isEmpty() ? names.service(service) : removedService;
+        String slot = fetchSlot(task);
+        String shownTask = arguments.isOn("no-trunc") ? task : Text.shortId(task);
+        String id = arguments.isOn("no-task-ids") ? "" : "." + shownTask;
+        int padding = Math.max(0, slotDigits - slot.length());
+        return serviceName + "." + slot + id + "@" + nodeName + " ".repeat(padding);
     }
 
     /// Fetches a task's slot number, or `?` if the task is unknown. A crash-looping task may have left the task

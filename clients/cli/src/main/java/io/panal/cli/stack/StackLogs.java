@@ -13,11 +13,11 @@ import io.panal.client.progress.FrameReader;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.stack.StackPaths;
 import io.panal.client.view.ServiceView;
+import io.panal.kernel.crypto.OpenSsl;
 import io.panal.kernel.system.CommandThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +48,10 @@ final class StackLogs implements Subcommand.Action {
         if (services.isEmpty()) {
             throw CommandFailure.because("nothing found in stack: " + stack);
         }
+        if (!arguments.has("tail") && session.endpoint().tls().isPresent()) {
+            // Whole logs may be large, and the JDK decrypts slowly without its C2 JIT compiler.
+            boolean _ = OpenSsl.use();
+        }
         List<InputStream> streams = new ArrayList<>();
         long replicas = 1;
         for (ServiceView service : services) {
@@ -65,7 +69,8 @@ final class StackLogs implements Subcommand.Action {
             streams.add(session.engine().stream(query));
         }
         var lines = new LogPrefixes(session, arguments, Long.toString(replicas).length());
-        var printer = new Printer(session, arguments, lines);
+        var printer = new Printer(
+                session, lines, arguments.isOn("raw"), arguments.isOn("timestamps"), arguments.isOn("details"));
         try {
             if (arguments.isOn("follow")) {
                 follow(streams, printer);
@@ -81,34 +86,37 @@ final class StackLogs implements Subcommand.Action {
     }
 
     /// Formats and prints timestamped log lines from several streams, one line at a time.
-    private record Printer(Session session, Arguments arguments, LogPrefixes lines) {
+    private record Printer(
+            Session session, LogPrefixes lines, boolean isRaw, boolean hasTimestamps, boolean hasDetails) {
         /// Prints one log line to stdout or stderr, with the prefix and timestamp that the options request.
         synchronized void print(FrameReader.Frame frame) throws CommandFailure, IOException {
             String line = frame.line();
-            String timed = arguments.isOn("timestamps") ? line : line.substring(line.indexOf(' ') + 1);
-            boolean isRaw = arguments.isOn("raw");
+            String timed = hasTimestamps ? line : line.substring(line.indexOf(' ') + 1);
+
             String text = isRaw ? withoutDetails(timed) : lines.format(timed);
             new FrameReader.Frame(frame.isError(), text).print(session);
         }
 
         /// Removes the `key=value` attributes from a raw log line, unless `--details` is set.
         private String withoutDetails(String timed) {
-            int details = arguments.isOn("timestamps") ? timed.indexOf(' ') + 1 : 0;
+            int details = hasTimestamps ? timed.indexOf(' ') + 1 : 0;
             int text = timed.indexOf(' ', details) + 1;
-            return arguments.isOn("details") ? timed : timed.substring(0, details) + timed.substring(text);
+            return hasDetails ? timed : timed.substring(0, details) + timed.substring(text);
         }
     }
 
     /// A log stream and the stream's next unprinted line, for merging by time.
-    private record Head(InputStream rest, FrameReader.Frame frame) {
+    ///
+    /// @param time the line's timestamp without the trailing `Z`, so that timestamps sort as strings
+    private record Head(InputStream rest, FrameReader.Frame frame, String time) {
         /// Reads the next line of a log stream for merging; empty at the end of the stream.
         static Optional<Head> of(InputStream stream) throws CommandFailure, IOException {
-            return FrameReader.next(stream).map(frame -> new Head(stream, frame));
-        }
-
-        /// Returns the line's timestamp without the trailing `Z`, so that timestamps sort as strings.
-        String time() {
-            return frame.line().substring(0, Math.max(0, frame.line().indexOf(' ') - 1));
+            Optional<FrameReader.Frame> frame = FrameReader.next(stream);
+            if (frame.isEmpty()) {
+                return Optional.empty();
+            }
+            String line = frame.get().line();
+            return Optional.of(new Head(stream, frame.get(), line.substring(0, Math.max(0, line.indexOf(' ') - 1))));
         }
     }
 
@@ -119,10 +127,15 @@ final class StackLogs implements Subcommand.Action {
             Head.of(stream).ifPresent(heads::add);
         }
         while (!heads.isEmpty()) {
-            Head oldest = heads.stream().min(Comparator.comparing(Head::time)).orElseThrow();
-            printer.print(oldest.frame());
-            heads.remove(oldest);
-            Head.of(oldest.rest()).ifPresent(heads::add);
+            int oldest = 0;
+            for (int i = 1; i < heads.size(); i++) {
+                if (heads.get(i).time().compareTo(heads.get(oldest).time()) < 0) {
+                    oldest = i;
+                }
+            }
+            Head head = heads.remove(oldest);
+            printer.print(head.frame());
+            Head.of(head.rest()).ifPresent(heads::add);
         }
     }
 

@@ -46,7 +46,9 @@ public final class FrameReader {
         /// Prints the line to stdout or stderr, matching the original stream.
         public void print(ClientSession session) {
             PrintStream out = isError ? session.err() : session.out();
-            out.print(line);
+            // Printing a string would pass it through two more buffers.
+            byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
+            out.write(bytes, 0, bytes.length);
         }
     }
 
