@@ -15,29 +15,38 @@ make_cache() {
     fi
 }
 
-# learn FILE: sets $learns to the JVM option that dumps the loaded classes to FILE.new. A cache NAME.jsa contains only the classes that
-# its base cache lacks. This halves the disk space, and all processes share the memory of the base cache. JDK 25 accepts
-# an AOT cache as the base, although that is not documented.
+# learn FILE BASE: sets $learns to the JVM option that dumps the loaded classes to FILE.new. With a base, the cache contains only the classes
+# that the base lacks. This halves the disk space, and all processes share the memory of the base cache, but the further classes are not
+# linked. JDK 25 accepts an AOT cache as the base, although that is not documented.
 learn() {
-    case $1 in
-        *.aot) learns=-XX:AOTCacheOutput=$dist/$1.new ;;
-        *.jsa) learns=-XX:ArchiveClassesAtExit=$dist/$1.new ;;
-    esac
+    if [ -n "${2:-}" ]; then learns=-XX:ArchiveClassesAtExit=$dist/$1.new; else learns=-XX:AOTCacheOutput=$dist/$1.new; fi
 }
 
-# command_cache FILE BASE ARGUMENTS: creates a cache by a training run of the commands, in the process that writes the cache.
+# command_cache FILE ARGUMENT...: creates a cache by a training run of the commands, in the process that writes the cache.
 # shellcheck disable=SC2086
 command_cache() {
     learn "$1"
-    make_cache "$dist/$1" "$java_home/bin/java" $cli_flags ${2:+"-XX:SharedArchiveFile=$dist/$2"} "$learns" -cp "$cli_path" \
-        io.panal.program.CommandRehearsal ${3:-}
+    file=$1
+    shift
+    make_cache "$dist/$file" "$java_home/bin/java" $cli_flags "$learns" -cp "$cli_path" io.panal.program.CommandRehearsal "$@"
+}
+
+# Creates both caches of the commands. Another process issues the certificates for the first, which would else contain Bouncy Castle.
+# shellcheck disable=SC2086
+command_caches() {
+    keys=$dist/rehearsal
+    mkdir -p "$keys"
+    "$java_home/bin/java" $cli_flags -cp "$cli_path" io.panal.program.CommandRehearsal certificates "$keys" >>"$dist/cache.log" 2>&1 || :
+    command_cache cli.aot tls "$keys"
+    rm -rf "$keys"
+    command_cache machine.jsa machine
 }
 
 # daemon_cache FILE BASE ROLE: creates a cache by a training run of a daemon, which another process drives. The daemon changes the
 # host's network, so it runs in its own network namespace, which needs root.
 # shellcheck disable=SC2086
 daemon_cache() {
-    learn "$1"
+    learn "$1" "$2"
     path=$(daemon_path)
     MALLOC_ARENA_MAX=2 make_cache "$dist/$1" timeout -k 5 180 unshare --net --mount -- \
         "$java_home/bin/java" $cli_flags -cp "$path" io.panal.program.DaemonRehearsal "$3" \
@@ -57,8 +66,7 @@ daemon_caches() {
 make_caches() {
     true >"$dist/cache.log"
     daemon_caches | {
-        command_cache cli.aot ''
-        command_cache machine.jsa cli.aot machine
+        command_caches
         # shellcheck disable=SC2086
         [ -z "$meanwhile" ] || (umask 022 && "$java_home/bin/java" $cli_flags -cp "$(daemon_path)" "$meanwhile") >>"$dist/cache.log" 2>&1 || :
     }

@@ -92,6 +92,8 @@ public final class CommandWarmUp {
             List.of("service", "scale", "-d", "web=3"),
             List.of("service", "update", "-d", "--env-add", "A=C", "web"),
             List.of("service", "rm", "web"),
+            List.of("service", "logs", "web"),
+            List.of("stack", "ps", "shop"),
             List.of("swarm", "join-token", "worker"),
             List.of("swarm", "--help"),
             List.of("service", "create", "--help"),
