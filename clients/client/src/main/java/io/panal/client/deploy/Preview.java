@@ -16,9 +16,6 @@ import java.util.Set;
 
 /// Formats the changes that a deployment would make, for `stack diff` and `--dry-run`.
 final class Preview {
-    /// The JSON path of a service spec's placement constraints.
-    private static final String CONSTRAINTS = "TaskTemplate.Placement.Constraints";
-
     /// The text of the deployment diff written so far.
     private final StringBuilder out = new StringBuilder();
 

@@ -31,8 +31,6 @@ import java.util.stream.Stream;
 final class ProjectWriter {
     /// The JSON path prefix of the container's fields in a service spec.
     private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
-    /// The JSON path of the volume labels in a mount.
-    private static final String VOLUME_LABELS = "VolumeOptions.Labels";
     /// The JSON path of extra tmpfs options, such as `exec`, in a mount.
     private static final String TMPFS_OPTIONS = "TmpfsOptions.Options";
 
