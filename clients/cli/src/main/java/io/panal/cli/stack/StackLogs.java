@@ -48,8 +48,9 @@ final class StackLogs implements Subcommand.Action {
         if (services.isEmpty()) {
             throw CommandFailure.because("nothing found in stack: " + stack);
         }
-        if (!arguments.has("tail") && session.endpoint().tls().isPresent()) {
-            // Whole logs may be large, and the JDK decrypts slowly without its C2 JIT compiler.
+        boolean hasFewLines = arguments.text("tail").matches("[0-9]{1,4}");
+        if (!hasFewLines && session.endpoint().tls().isPresent()) {
+            // The JDK decrypts slowly without its C2 JIT compiler, but loading OpenSSL takes time too.
             boolean _ = OpenSsl.use();
         }
         List<InputStream> streams = new ArrayList<>();
