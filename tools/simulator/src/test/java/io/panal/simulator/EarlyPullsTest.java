@@ -3,6 +3,8 @@ package io.panal.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.api.codec.Codec;
+import io.panal.api.model.Problem;
+import io.panal.api.model.RemedyAction;
 import io.panal.api.model.Service;
 import io.panal.api.model.Service.UpdateState;
 import io.panal.api.model.ServiceSpec;
@@ -61,7 +63,11 @@ class EarlyPullsTest {
         assertThat(status().state()).isEqualTo(UpdateState.ROLLBACK_COMPLETED);
         user.submit(deploy("next", "pause", ofService, ofTask));
         assertThat(status().message()).startsWith("update paused").endsWith("No such image: next");
-        assertThat(user.problems()).anyMatch(problem -> problem.cause().contains("cannot pull its image"));
+        assertThat(user.problems())
+                .filteredOn(problem -> problem.cause().contains("cannot pull its image"))
+                .singleElement()
+                .extracting(Problem::actions)
+                .isEqualTo(List.of(RemedyAction.ROLL_BACK_SERVICE, RemedyAction.RESTART_SERVICE));
         user.submit(deploy("next", "continue", ofService, ofTask));
         assertThat(status().state()).isEqualTo(UpdateState.UPDATING);
         assertThat(swarm.runningTasks()).isNotEmpty().isSubsetOf(running).hasSize(Math.min(32, running.size()));

@@ -115,6 +115,7 @@ final class ServiceProblems {
         return slots.values().stream()
                 .flatMap(slot -> diagnoseSlot(service, slot, outage.isPresent()).stream())
                 .findFirst()
+                .map(problem -> offerRollback(problem, service))
                 .or(() -> findPausedUpdate(service))
                 .or(() -> outage.flatMap(since -> problemWithWhyHint(
                         service, since, ServiceText.TASKS_BEING_REPLACED.with(), ServiceText.WHY_FOR_TASKS)))
@@ -125,6 +126,19 @@ final class ServiceProblems {
                         .flatMap(slot -> findSingleExit(service, slot).stream())
                         .findFirst())
                 .map(problem -> outage.isPresent() ? asOutage(problem, service) : problem);
+    }
+
+    /// Offers a rollback before a restart if the update is paused, because a restart repeats the spec that failed.
+    private static Problem offerRollback(Problem problem, Service service) {
+        boolean canUndoPause = service.previousSpec().isPresent()
+                && service.updateStatus().filter(ServiceProblems::isPaused).isPresent();
+        return canUndoPause && problem.actions().equals(List.of(RemedyAction.RESTART_SERVICE))
+                ? problem.withActions(RemedyAction.ROLL_BACK_SERVICE, RemedyAction.RESTART_SERVICE)
+                : problem;
+    }
+
+    private static boolean isPaused(Service.UpdateStatus status) {
+        return status.state() == Service.UpdateState.PAUSED || status.state() == Service.UpdateState.ROLLBACK_PAUSED;
     }
 
     /// Escalates a problem to critical because no task is ready, and links the problem to any dependency that is
@@ -443,8 +457,7 @@ final class ServiceProblems {
     /// Reports a service whose update or rollback is paused.
     private Optional<Problem> findPausedUpdate(Service service) {
         return service.updateStatus()
-                .filter(status -> status.state() == Service.UpdateState.PAUSED
-                        || status.state() == Service.UpdateState.ROLLBACK_PAUSED)
+                .filter(ServiceProblems::isPaused)
                 .flatMap(status -> serviceProblem(
                         service,
                         service.meta().updatedAt(),
