@@ -158,6 +158,10 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         ///
         /// Or a [standby](standby.md#problems) is missing, late or too costly, or a failover has happened.
         ///
+        /// Or a volume's backup has failed, is an hour late, has shrunk to a hundredth of its size, or has
+        /// failed its check. Fix the cause that the message names, then run `panal volume backup VOLUME` and
+        /// `panal volume verify VOLUME`. A failed check stays a problem until a check succeeds.
+        ///
         /// Or a container mounts a file system, other than the data root's, that does not respond. A file
         /// system that the container may write to is also reported when frozen, 95 % full or read-only.
         VOLUMES,
@@ -203,11 +207,9 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         ///
         /// Correct [the label](labels.md), and deploy again.
         LABELS,
-        /// A backup has failed, is an hour late, has shrunk to a hundredth of its size, or has failed its
-        /// check.
+        /// A scheduled backup of the swarm's state has failed, is an hour late, or has left a warning.
         ///
-        /// Fix the cause that the message names, then run `panal volume backup VOLUME` and
-        /// `panal volume verify VOLUME`. A failed check stays a problem until a check succeeds.
+        /// Fix the cause that the message names, then run `panal swarm backup`.
         BACKUP,
         /// Messages cannot be delivered to an alert receiver.
         ///
