@@ -39,12 +39,44 @@ export const withoutRpcCodes = (text) => text.replace(/rpc error: code = \w+ des
 
 /** A failed request. `status` is the HTTP status, or 0 if the server was unreachable. */
 export class Refusal extends Error {
-    /** @param {number} status @param {string} message @param {boolean} [isJson] false for the error page of a proxy */
-    constructor(status, message, isJson = false) {
+    /** @param {number} status @param {string} message @param {boolean} [isJson] false for the error page of a proxy @param {Reason} [reason] the message's kind */
+    constructor(status, message, isJson = false, reason = undefined) {
         super(withoutKeys(withoutRpcCodes(String(message))));
         this.status = status;
         this.isJson = isJson;
+        this.reason = reason;
     }
+}
+
+/** Returns the refusal that a failed response contains. @param {Response} response */
+export async function readRefusal(response) {
+    const { message, reason } = await response.json();
+    return new Refusal(response.status, message, true, reason);
+}
+
+/** Returns where the paths of the shown cluster's API begin. */
+function findScope() {
+    const session = location.pathname.match(/^\/s\/([^/]+)/)?.[1];
+    return session ? '/api/sessions/' + session : '/api/cluster';
+}
+
+const SENTENCE_LENGTH_MAX = 4000;
+const REASONS_KEPT = 200;
+/** @type {Map<string, Promise<Reason | undefined>>} */
+const reasons = new Map();
+
+/**
+ * Asks the server for the kind of a sentence from the Engine API, whose responses have no room for it. Never fails.
+ *
+ * @param {string} sentence
+ * @returns {Promise<Reason | undefined>} undefined if the server did not tell
+ */
+export function findReason(sentence) {
+    const request = () => askOnce('POST', findScope() + '/reason', { sentence }).catch(() => void reasons.delete(sentence));
+    if (sentence.length > SENTENCE_LENGTH_MAX) return Promise.resolve(undefined);
+    if (reasons.size >= REASONS_KEPT) reasons.clear();
+    if (!reasons.has(sentence)) reasons.set(sentence, request());
+    return /** @type {Promise<Reason | undefined>} */ (reasons.get(sentence));
 }
 
 const READ_TRIES = 3;
@@ -107,8 +139,10 @@ export async function askOnce(method, path, body) {
         headers: { ...authorization(), ...(isPlain ? { 'Content-Type': 'application/json' } : {}) },
     });
     const value = answer.headers.get('Content-Type')?.includes('json') && text ? JSON.parse(text) : text || undefined;
-    if (!answer.ok) throw new Refusal(answer.status, value?.message || value || answer.statusText, typeof value === 'object');
-    return value;
+    if (answer.ok) return value;
+    const isOfCluster = path.startsWith(findScope() + '/') && path !== findScope() + '/reason';
+    const reason = value?.reason ?? (value?.message && isOfCluster ? await findReason(value.message) : undefined);
+    throw new Refusal(answer.status, value?.message || value || answer.statusText, typeof value === 'object', reason);
 }
 
 const SLOWEST_MS = 5000;

@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-Object.assign(globalThis, { localStorage: { getItem: () => 'en' }, document: { documentElement: {} }, location: new URL('http://panal/'), addEventListener() {}, setInterval() {} });
+Object.assign(globalThis, { localStorage: { getItem: () => 'en' }, sessionStorage: { getItem: () => '' }, document: { documentElement: {} }, location: new URL('http://panal/'), addEventListener() {}, setInterval() {} });
 const { language } = await import('../src/words.js');
-const { Refusal } = await import('../src/server.js');
+const { askOnce, Refusal } = await import('../src/server.js');
 const { eventText, reasonOf } = await import('../src/picture/reasons.js');
+const { describeFailure } = await import('../src/parts/refusals.js');
 const { conditionOf } = await import('../src/picture/states.js');
 
 test("Docker's terse sentences become plain ones", () => {
@@ -53,4 +54,16 @@ test('tasks that never had a container are no crash loop', () => {
     language.value = 'en';
     const marks = [3, null].map((exit) => conditionOf(/** @type {ClusterService} */ ({ condition: 'crashing', failures: { task: 'last', exit } }))[1]);
     assert.deepEqual(marks, ['crash loop', 'cannot start']);
+});
+
+test("an engine's refusal is said by its kind, which the server is asked for once", async (context) => {
+    const kind = { Kind: 'RPC_ERROR', Values: [{ Text: 'Unknown' }, { Kind: 'USER_NOT_FOUND', Values: [{ Text: 'ana' }] }] };
+    const respond = async (/** @type {string} */ path) => (path === '/api/cluster/reason' ? Response.json(kind) : Response.json({ message: 'user ana not found' }, { status: 404 }));
+    const { mock } = context.mock.method(globalThis, 'fetch', respond);
+    const describeRefusal = () => askOnce('GET', '/api/cluster/engine/panal/users/ana').catch(describeFailure);
+    language.value = 'en';
+    assert.equal(await describeRefusal(), 'The user ana no longer exists.');
+    language.value = 'es';
+    assert.equal(await describeRefusal(), 'El usuario ana ya no existe.');
+    assert.equal(mock.callCount(), 3);
 });

@@ -3,10 +3,11 @@ import { useSignal } from '@preact/signals';
 import { Button } from '../parts/Button.js';
 import { Dialog, question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
-import { translate } from '../parts/refusals.js';
+import { describeReason } from '../parts/refusals.js';
 import { isVersionConflict } from '../picture/engine.js';
+import { isTranslatable } from '../picture/reasons.js';
 import { navigate } from '../route.js';
-import { ask, Refusal } from '../server.js';
+import { ask, findReason, Refusal } from '../server.js';
 import { say } from '../words.js';
 import { applyForm, FEATURES, FIELDS, GRANTS, listChanges, NEW_USER, readForm, roleOf, ROLES, takesAway } from './roles.js';
 import { pathOfUser, session } from './session.js';
@@ -37,6 +38,12 @@ async function store(name, stored, access) {
         if (failure instanceof Refusal && [0, 502, 504].includes(failure.status)) throw new Error(say('account.maybeSaved', { name }), { cause: failure });
         throw failure;
     }
+}
+
+/** @param {string} text a warning of the leader @returns {Promise<Warning>} */
+async function describeWarning(text) {
+    const reason = await findReason(text);
+    return isTranslatable(reason) ? { text: describeReason(reason), isTranslated: true } : { text, isTranslated: false };
 }
 
 /**
@@ -72,10 +79,10 @@ export function RightsDialog({ user, stacks, onSaved, onClose }) {
         const known = [...stacks, ...(before.Rights.Deploy ?? []), ...(before.Rights.View ?? [])];
         const unknown = [...new Set([...Deploy, ...View])].filter((stack) => !stack.endsWith('*') && !known.includes(stack));
         try {
-            const warnings = await store(name, stored.value, after);
+            const warnings = await Promise.all((await store(name, stored.value, after)).map(describeWarning));
             onSaved(name, [
                 ...unknown.map((stack) => ({ text: say('account.noSuchStack', { stack }), isTranslated: true })),
-                ...warnings.map((warning) => ({ text: translate(warning) || warning, isTranslated: Boolean(translate(warning)) })),
+                ...warnings,
             ]);
             if (isDemotion) await navigate('/cluster');
         } catch (failure) {

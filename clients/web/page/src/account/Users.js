@@ -8,6 +8,7 @@ import { Button } from '../parts/Button.js';
 import { Dialog, question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { Menu } from '../parts/Menu.js';
+import { withCode } from '../parts/refusals.js';
 import { sentence } from '../parts/sentence.js';
 import { attempt, showToast } from '../parts/toasts.js';
 import { ask } from '../server.js';
@@ -59,7 +60,7 @@ function describeStacks({ Rights: { Admin, Deploy = [], View = [] } }) {
 }
 
 /** @param {import('./RightsDialog.js').Warning} warning */
-const renderWarning = ({ text, isTranslated }) => (isTranslated ? html`<p>${text}</p>` : sentence(text));
+const renderWarning = ({ text, isTranslated }) => (isTranslated ? html`<p>${withCode(text)}</p>` : sentence(text));
 
 /** Says how a user gets in. @param {User} user */
 function describeAccess({ Identity, Key, LoginKeys }) {

@@ -4,7 +4,7 @@ import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { standingOf } from '../picture/Column.js';
-import { eventText } from '../picture/reasons.js';
+import { eventText, reasonOf } from '../picture/reasons.js';
 import { StackMark } from '../stacks/status.js';
 import { Usage } from '../usage/Usage.js';
 import { say } from '../words.js';
@@ -121,7 +121,7 @@ function Events({ cluster: { live } }) {
 /** Renders the cluster's problems, counts, resource usage, stacks, events and decisions. @param {{ cluster: Cluster }} given */
 export function Overview({ cluster }) {
     const title = say('dashboard.section.overview');
-    if (!cluster.picture.nodes.size) return html`<${Page} title=${title}><${Missing} text=${cluster.picture.message || say('picture.none')} /><//>`;
+    if (!cluster.picture.nodes.size) return html`<${Page} title=${title}><${Missing} text=${reasonOf(cluster.picture.messageReason) || say('picture.none')} /><//>`;
     return html`<${Page} title=${title}>
         <${Troubles} cluster=${cluster} />
         <${Counts} cluster=${cluster} />

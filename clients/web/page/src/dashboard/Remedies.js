@@ -6,7 +6,7 @@ import { attempt, showToast } from '../parts/toasts.js';
 import { confirmAndRun, confirmRollBack } from '../picture/actions.js';
 import * as engine from '../picture/engine.js';
 import { navigate } from '../route.js';
-import { ask, Refusal } from '../server.js';
+import { ask, findReason, Refusal } from '../server.js';
 import { returnToRelease } from '../stacks/rollback.js';
 import { begin, failOver, move, restore } from '../volumes/actions.js';
 import { say } from '../words.js';
@@ -29,7 +29,9 @@ export function findStack({ picture, rights }, { type, object, name }) {
 async function rebalance({ scope }, { object, name }) {
     const path = engine.engineOf(scope) + '/panal/rebalance';
     const plan = await ask('GET', `${path}/plan?services=${object}`);
-    if (!plan.Moves.length) throw new Refusal(409, plan.Staying[0]?.Reason ?? say('dashboard.nothingMoves'));
+    const obstacle = plan.Moves.length ? undefined : plan.Staying[0]?.Reason;
+    if (obstacle) throw new Refusal(409, obstacle, true, await findReason(obstacle));
+    if (!plan.Moves.length) throw new Refusal(409, say('dashboard.nothingMoves'));
     const moves = html`<ul class="consequences card">${plan.Moves.map((/** @type {Record<string, string>} */ { Task, From, To }) => html`<li>${Task}: ${From} → ${To}</li>`)}</ul>`;
     await confirmAndRun('dashboard.rebalance', name, () => ask('POST', `${path}?services=${object}`), moves);
 }
@@ -81,10 +83,7 @@ function describeActions(cluster, problem) {
 export function Remedies({ cluster, problem, isNamed }) {
     const running = useSignal('');
     const actions = describeActions(cluster, problem);
-    const service = problem.type === 'service' ? cluster.picture.services.get(problem.object) : undefined;
-    // The card of a paused update advises a rollback, whichever cause the leader names.
-    const advised = service?.condition === 'paused' && service.canRollBack && problem.actions.includes('RESTART_SERVICE') ? ['ROLL_BACK_SERVICE'] : [];
-    const allowed = [...new Set([...advised, ...problem.actions])].filter((action) => actions[action]?.[1]);
+    const allowed = problem.actions.filter((action) => actions[action]?.[1]);
     /** @param {string} action */
     async function run(action) {
         running.value = action;

@@ -1,6 +1,7 @@
 // A hook that fetches data which the live cluster state does not contain.
 import { useSignal } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
+import { describeFailure } from '../parts/refusals.js';
 import { ask, isServed, Refusal } from '../server.js';
 import { say } from '../words.js';
 
@@ -45,7 +46,7 @@ export function useAnswer(path, changes = [], everyMs = 0) {
                     if (!isOver) last.value = { path, value, failure: '' };
                 } catch (refusal) {
                     if (isServed && refusal instanceof Refusal && [0, 502, 503].includes(refusal.status)) delayMs ||= OUTAGE_RETRY_MS;
-                    const failure = refusal instanceof Refusal && refusal.status ? refusal.message : say('parts.unreachable');
+                    const failure = refusal instanceof Refusal && refusal.status ? describeFailure(refusal) : say('parts.unreachable');
                     if (!isOver) last.value = { path, value: last.peek().path === path ? last.peek().value : undefined, failure };
                 }
                 if (isDue) await new Promise((wake) => setTimeout(wake, PAUSE_MS));

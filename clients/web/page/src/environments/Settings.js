@@ -6,6 +6,7 @@ import { Answered, Section } from '../dashboard/Page.js';
 import { Button } from '../parts/Button.js';
 import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
+import { describeFailure } from '../parts/refusals.js';
 import { attempt, showToast } from '../parts/toasts.js';
 import { nameOf, useRoutes } from '../routes/Routes.js';
 import { applyTextEdit } from '../secrets/content.js';
@@ -75,7 +76,7 @@ async function editVariable({ cluster, stack, settings }, existing) {
             });
         } catch (refusal) {
             if (!(refusal instanceof Refusal)) throw refusal;
-            failure = refusal.status ? say('parts.refused', { reason: refusal.message }) : say('parts.unreachable');
+            failure = describeFailure(refusal);
         }
     }
 }

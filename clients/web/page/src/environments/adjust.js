@@ -2,6 +2,7 @@
 import './words.js';
 import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
+import { sentence } from '../parts/sentence.js';
 import { ask, Refusal } from '../server.js';
 import { Difference } from '../stacks/Review.js';
 import { say } from '../words.js';
@@ -44,7 +45,7 @@ export async function adjust(cluster, stack, adjustment, { title, text, action, 
         const details = html`${(conflict || isOvertaken) && html`<p class="notice warn anywhere" role="alert">${conflict || say('environments.overtaken', { stack })}</p>`}
             ${effect.difference ? html`<${Difference} text=${effect.difference} />` : unchanged && html`<p class="notice">${unchanged}</p>`}
             ${effect.unapplied.length > 0 && html`<p class="notice warn anywhere">${say('environments.unapplied', { names: effect.unapplied.join(', ') })}</p>`}
-            ${warnings.map((warning) => html`<p class="notice warn anywhere" lang="en">${warning}</p>`)}
+            ${warnings.map((warning) => html`<div class="notice warn anywhere">${sentence(warning)}</div>`)}
             ${renderMore?.(adjustment)}`;
         const fields = await question({ title, text, details, action: conflict ? say('environments.overwrite') : action });
         if (!fields) return false;

@@ -6,7 +6,7 @@ import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { attempt, showToast } from '../parts/toasts.js';
 import { mayLeave, useUnsaved } from '../parts/unsaved.js';
-import { ask, Refusal } from '../server.js';
+import { ask, readRefusal, Refusal } from '../server.js';
 import { say } from '../words.js';
 import { Editor } from './Editor.js';
 import { openTree } from './directories.js';
@@ -56,7 +56,7 @@ export function FilesPane({ place, machine, pane }) {
     async function read(path, mayBeGone) {
         const got = await fetch(url(path));
         if (got.status === 404 && mayBeGone) return undefined;
-        if (!got.ok) throw new Error((await got.json()).message);
+        if (!got.ok) throw await readRefusal(got);
         const bytes = new Uint8Array(await got.arrayBuffer());
         try {
             return bytes.includes(0) ? null : new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);

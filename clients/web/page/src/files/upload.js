@@ -1,7 +1,9 @@
 // Uploads files to a playground machine, and tracks the progress.
 import { signal } from '@preact/signals';
 import { question } from '../parts/dialogs.js';
+import { describeReason } from '../parts/refusals.js';
 import { attempt } from '../parts/toasts.js';
+import { isTranslatable } from '../picture/reasons.js';
 import { ask, withoutKeys } from '../server.js';
 import { say } from '../words.js';
 
@@ -60,7 +62,8 @@ function put(url, body, id, machine) {
 /** @param {string} text */
 function messageIn(text) {
     try {
-        return JSON.parse(text).message;
+        const { message, reason } = JSON.parse(text);
+        return isTranslatable(reason) ? describeReason(reason) : message;
     } catch {
         return text;
     }

@@ -3,6 +3,7 @@ import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { question } from '../parts/dialogs.js';
 import { createStoredSignal } from '../parts/kept.js';
+import { describeFailure } from '../parts/refusals.js';
 import { attempt, showToast } from '../parts/toasts.js';
 import { ask, Refusal } from '../server.js';
 import { say } from '../words.js';
@@ -50,7 +51,7 @@ export async function createSession(path, desired = {}, onFull) {
             return await ask('POST', path, { ...desired, student });
         } catch (refusal) {
             if (!(refusal instanceof Refusal)) throw refusal;
-            if (refusal.status === 507 && onFull) onFull(refusal.message);
+            if (refusal.status === 507 && onFull) onFull(describeFailure(refusal));
             else if (refusal.status === 423) showToast(say('home.locked'), 'bad');
             else if (refusal.status === 429) showToast(say('home.enough'), 'bad');
             else throw refusal;

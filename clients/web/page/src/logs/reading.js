@@ -1,5 +1,6 @@
 // Reads logs from the server, either once or continuously with reconnects.
-import { authorization } from '../server.js';
+import { describeFailure } from '../parts/refusals.js';
+import { authorization, readRefusal } from '../server.js';
 import { openLines, stamp } from './lines.js';
 
 /** Limit the number and the length of the viewer's lines. Neither limit applies to a download. */
@@ -39,7 +40,7 @@ export async function readOnce({ scope, sources, since, until }, more, signal, t
     try {
         const path = `${scope}/logs?${sources}&since=${Math.max(0, Math.floor((since ?? 0) / 1000))}${more}`;
         const response = await fetch(path, { signal: AbortSignal.any([signal, stop.signal]), headers: authorization() });
-        if (!response.ok || !response.body) throw new Error((await response.json()).message);
+        if (!response.ok || !response.body) throw new Error(describeFailure(await readRefusal(response)));
         const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
         let rest = '';
         let restedAt = performance.now();

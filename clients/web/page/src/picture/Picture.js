@@ -5,12 +5,13 @@ import { useMemo } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
+import { capitalize } from '../parts/sentence.js';
 import { say } from '../words.js';
 import { Details } from './Details.js';
 import { LogsDialog } from './LogsDialog.js';
 import { Machines } from './Machines.js';
 import { Networks } from './Networks.js';
-import { quote, reasonOf } from './reasons.js';
+import { reasonOf } from './reasons.js';
 import { Services } from './Services.js';
 import { TableView } from './TableView.js';
 import { TaskShell } from './TaskShell.js';
@@ -83,7 +84,7 @@ export function Picture({ scope, live, rights, link, decisions = [] }) {
                 onInput=${(/** @type {any} */ event) => (view.search.value = event.currentTarget.value)} />`}
             ${rights.change && html`<a class="button small" href=${link('stacks', '+')}><${Icon} name="upload" />${say('picture.deploy')}</a>`}
         </div>
-        ${!picture.reachable && html`<p class="picture-lost mark bad" role="alert">${say('picture.lost')} ${picture.message && quote(picture.message)}</p>`}
+        ${!picture.reachable && html`<p class="picture-lost mark bad" role="alert">${say('picture.lost')} ${picture.message && capitalize(reasonOf(picture.messageReason))}</p>`}
         <div class="picture-body">
             <${Services} view=${view} />
             <div class="picture-drawing">

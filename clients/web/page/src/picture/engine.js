@@ -1,5 +1,6 @@
 // Changes services and nodes through the Docker Engine API.
 import { ask, Refusal } from '../server.js';
+import { hasKind } from './reasons.js';
 
 /** Limits the attempts of an update that conflicts with concurrent updates. */
 const TRIES = 3;
@@ -8,7 +9,7 @@ const TRIES = 3;
 export const UNCHANGED = Symbol('unchanged');
 
 /** @param {Refusal | unknown} failure */
-export const isVersionConflict = (failure) => failure instanceof Refusal && /out of sequence/.test(failure.message);
+export const isVersionConflict = (failure) => failure instanceof Refusal && hasKind(failure.reason, 'OUT_OF_SEQUENCE');
 
 /** Returns the path prefix of the Engine API of a session or cluster. @param {string} scope */
 export const engineOf = (scope) => scope + '/engine';

@@ -17,13 +17,25 @@ const withoutJson = (text) =>
 /** Puts untranslated text into the quotation marks of the user's language. @param {string} text */
 export const quote = (text) => (language.value === 'es' ? `«${text}»` : `“${text}”`);
 
-/** Makes the sentence of a reason, for use alone or after a colon; empty without one. @param {Reason} [reason] @returns {string} */
-export function reasonOf({ Kind, Values = [], Text = '' } = {}) {
+/**
+ * Makes the sentence of a reason, for use alone or after a colon; empty without one.
+ *
+ * @param {Reason} [reason]
+ * @param {(text: string) => string} [cite] formats a text that has no kind
+ * @returns {string}
+ */
+export function reasonOf({ Kind, Values = [], Text = '' } = {}, cite = (text) => quote(withoutJson(text))) {
     if (!Kind) return Text;
-    if (!REASONS[Kind]) return quote(withoutJson(Text));
+    if (!REASONS[Kind]) return cite(Text);
     const [en, es] = REASONS[Kind];
-    return localize({ en, es }).replace(/\$(\d)/g, (_, number) => reasonOf(Values[number - 1]));
+    return localize({ en, es }).replace(/\$(\d)/g, (_, number) => reasonOf(Values[number - 1], cite));
 }
+
+/** Returns whether a reason or one of its values has a kind. @param {Reason | undefined} reason @param {string} kind @returns {boolean} */
+export const hasKind = (reason, kind) => reason?.Kind === kind || (reason?.Values ?? []).some((value) => hasKind(value, kind));
+
+/** Returns whether the page can say a reason in each language. @param {Reason} [reason] */
+export const isTranslatable = (reason) => Boolean(reason?.Kind && reason.Kind !== 'QUOTATION');
 
 /** Returns the sentence that the swarm has sent, or in another language that of its reason. @param {string} text @param {Reason} [reason] */
 export const translate = (text, reason) => (reason && language.value !== 'en' ? reasonOf(reason) : text);

@@ -4,6 +4,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { size } from '../dashboard/formats.js';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
+import { describeFailure } from '../parts/refusals.js';
 import { useUnsaved } from '../parts/unsaved.js';
 import { engineOf } from '../picture/engine.js';
 import { navigate } from '../route.js';
@@ -79,7 +80,7 @@ export function Form({ cluster, kind, former }) {
         event.preventDefault();
         isBusy.value = true;
         create().catch((refusal) => {
-            failure.value = refusal.status === 0 ? say('parts.unreachable') : refusal.status === 409 ? say('secrets.taken') : refusal.message;
+            failure.value = refusal.status === 409 ? say('secrets.taken') : describeFailure(refusal);
             isBusy.value = false;
         });
     }

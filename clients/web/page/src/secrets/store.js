@@ -1,6 +1,7 @@
 // Reads and changes the swarm's secrets or configs.
 import './words.js';
 import { useAnswer } from '../dashboard/answers.js';
+import { describeFailure } from '../parts/refusals.js';
 import { attempt } from '../parts/toasts.js';
 import { changeService, engineOf } from '../picture/engine.js';
 import { usersOf, usesIn, versionsOf } from './versions.js';
@@ -50,6 +51,6 @@ export async function rollOutVersion(scope, kind, version, { all, services }) {
         }
     }
     for (const user of usersOf(kind, others, services, all)) {
-        await attempt(() => changeService(scope, user.id, change).catch((failure) => Promise.reject(Object.assign(failure, { message: `${user.name}: ${failure.message}` }))));
+        await attempt(() => changeService(scope, user.id, change).catch((failure) => Promise.reject(new Error(`${user.name}: ${describeFailure(failure)}`))));
     }
 }

@@ -4,6 +4,7 @@ import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { Menu } from '../parts/Menu.js';
+import { sentence } from '../parts/sentence.js';
 import { attempt, showToast } from '../parts/toasts.js';
 import { ask, withoutKeys } from '../server.js';
 import { say } from '../words.js';
@@ -80,6 +81,6 @@ export function MachineCard({ machine, session, live, desk }) {
                 ? html`<${Usage} machine=${machine.name} stats=${live.stats} />`
                 : !machine.faults.length && html`<span class=${'mark ' + KINDS[machine.state]}>${say('machine.is.' + machine.state)}</span>`}
         </div>
-        ${machine.error && html`<p class="machine-error">${withoutKeys(machine.error)}</p>`}
+        ${machine.error && html`<div class="machine-error">${sentence(withoutKeys(machine.error))}</div>`}
     </li>`;
 }

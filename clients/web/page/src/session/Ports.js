@@ -1,6 +1,7 @@
 // The ports that a machine's services are published on, as links that open them.
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
+import { describeFailure } from '../parts/refusals.js';
 import { showToast } from '../parts/toasts.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
@@ -23,7 +24,7 @@ export async function openPort(scope, machine, port, path = '') {
         page.location.replace(url);
     } catch (failure) {
         page?.close();
-        showToast(/** @type {Error} */ (failure).message, 'bad');
+        showToast(describeFailure(failure), 'bad');
     }
 }
 

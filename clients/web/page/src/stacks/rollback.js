@@ -3,6 +3,7 @@ import './words.js';
 import { signal } from '@preact/signals';
 import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
+import { sentence } from '../parts/sentence.js';
 import { engineOf } from '../picture/engine.js';
 import { translate } from '../picture/reasons.js';
 import { navigate, path } from '../route.js';
@@ -67,7 +68,7 @@ export async function returnToRelease(cluster, stack, number) {
         .catch(() => ({}));
     const details = html`${release.Source && html`<div>${renderSource(release)}</div>`}
         ${isDoubtful && html`<p class="notice warn">${say('stacks.doubtful')} ${translate(release.Cause, release.CauseReason)}</p>`}
-        ${check.Objections?.map(({ Cause }) => html`<p class="notice warn" lang="en">${Cause}</p>`)}
+        ${check.Objections?.map(({ Cause }) => html`<div class="notice warn">${sentence(Cause)}</div>`)}
         ${renderChanges(cluster, stack, release)}
         <p class="soft">${say('stacks.returnWhat')}</p>`;
     if (!(await question({ title: say('stacks.returnAsk', { name: stack, number: release.Number }), details, action: say('stacks.return') }))) return;

@@ -6,7 +6,6 @@ import { Answered, Facts, Section } from '../dashboard/Page.js';
 import { Table } from '../dashboard/Table.js';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
-import { translate } from '../parts/refusals.js';
 import { attempt } from '../parts/toasts.js';
 import { engineOf } from '../picture/engine.js';
 import { reasonOf } from '../picture/reasons.js';
@@ -56,7 +55,7 @@ function Snapshots({ cluster, volume }) {
         ${warning && html`<p class="notice warn">${warning}</p>`}
         <${Table} label=${say('volumes.snapshots')} rows=${all.toSorted((one, other) => Date.parse(other.Time) - Date.parse(one.Time))} columns=${columns} keyOf=${(/** @type {Snapshot} */ snapshot) => snapshot.ID} empty=${say('volumes.noSnapshots')} />
         ${all.length > 0 && html`<p class="soft">${say('volumes.toRestore')} <code>panal volume restore ${volume.name} SNAPSHOT</code></p>`}`;
-    return html`<${Section} title=${say('volumes.snapshots')}><${Answered} answer=${{ ...response, failure: translate(response.failure) || response.failure }}>${table}<//><//>`;
+    return html`<${Section} title=${say('volumes.snapshots')}><${Answered} answer=${response}>${table}<//><//>`;
 }
 
 /** Renders a volume's backup settings and results, and the snapshots for those who may restore them. @param {Given} given */

@@ -20,7 +20,7 @@ test('an invitation names the grant that the stack needs', async (context) => {
     await admin.page.getByLabel(/^Role/).selectOption('Deployer');
     await admin.page.getByLabel('Stacks to deploy').fill('blog');
     await admin.confirm('Create the link');
-    await admin.page.getByRole('dialog', { name: 'Link for rita' }).getByText('until you add blog.example.test under “Host names”').waitFor();
+    await admin.page.getByRole('dialog', { name: 'Link for rita' }).getByText('can grant it in “Change rights” (blog.example.test under “Host names”)').waitFor();
     await inspect(admin.page, 'invite-warning');
 });
 

@@ -1,5 +1,6 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.LabelText;
 import io.panal.api.setting.LabelPlace;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ public record HttpsSettings(Map<String, String> labels) {
                 !settings.value(Label.HTTPS_PROXY_PROTOCOL)
                         || !settings.value(Label.HTTPS_TRUSTED_PROXIES).isEmpty(),
                 Label.HTTPS_PROXY_PROTOCOL,
-                "--proxy-protocol needs --trusted-proxies");
+                LabelText.NEEDS_TRUSTED_PROXIES.format());
     }
 
     /// Returns the parsed values of the swarm's labels.

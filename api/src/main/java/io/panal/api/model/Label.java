@@ -28,6 +28,7 @@ import io.panal.api.model.VolumeSettings.FailoverMode;
 import io.panal.api.model.VolumeSettings.Method;
 import io.panal.api.model.VolumeSettings.Move;
 import io.panal.api.model.VolumeSettings.Writers;
+import io.panal.api.reason.LabelText;
 import io.panal.api.schedule.Cron;
 import io.panal.api.setting.Access;
 import io.panal.api.setting.Setting;
@@ -364,7 +365,7 @@ public interface Label {
     /// Limits a receiver to the problems of these stacks, with their causes and the problems of the whole swarm.
     Setting<List<String>> ALERT_STACKS = label(
                     "alert.stacks",
-                    ValueType.text("a stack's name", "shop", StackPatterns.SYNTAX)
+                    ValueType.text(LabelText.VALUE_STACK.format(), "shop", StackPatterns.SYNTAX)
                             .list(),
                     SECRET)
             .needs(ALERT_FORMAT)

@@ -1,5 +1,6 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.LabelText;
 import io.panal.api.setting.LabelError;
 import io.panal.api.setting.LabelPlace;
 import io.panal.api.setting.Setting;
@@ -17,11 +18,6 @@ public final class LabelErrors {
     /// The volume labels that apply only to the mounting service's tasks. All other labels of a mount apply to the
     /// volume as a whole.
     private static final List<String> PER_MOUNT_KEYS = List.of(Label.VOLUME_PIN.key(), Label.VOLUME_WRITERS.key());
-
-    /// The error format for a backup or replication label on a volume that is not bound to one node.
-    private static final String NOT_PINNED_MESSAGE =
-            "only a pinned volume %s, and this service does not pin it: use a named local"
-                    + " volume without driver_opts or pin=false, and one replica or {{.Task.Slot}} in the name";
 
     private LabelErrors() {}
 
@@ -55,19 +51,19 @@ public final class LabelErrors {
         spec.taskTemplate()
                 .containerSpec()
                 .ifPresent(container -> ofContainers(container.labels(), spec.labels())
-                        .forEach(error -> errors.add(error.withPart("containers"))));
+                        .forEach(error -> errors.add(error.withPart(LabelText.OF_CONTAINERS.format()))));
         for (ContainerSpec.Mount mount : spec.mounts()) {
-            String part = "volume " + (mount.source().isEmpty() ? "at " + mount.target() : mount.source());
+            String part =
+                    mount.source().isEmpty() ? LabelText.VOLUME_AT.format(mount.target()) : "volume " + mount.source();
             of(mount.volumeLabels(), LabelPlace.VOLUME).forEach(error -> errors.add(error.withPart(part)));
             Settings settings = Settings.of(mount.volumeLabels(), LabelPlace.VOLUME);
             Setting<?> backupLabel =
                     settings.find(Label.BACKUP_SCHEDULE).isPresent() ? Label.BACKUP_SCHEDULE : Label.BACKUP_VERIFY;
             if (settings.find(backupLabel).isPresent() && !isPinned(mount, spec)) {
-                errors.add(new LabelError(part, backupLabel.key(), NOT_PINNED_MESSAGE.formatted("is backed up")));
+                errors.add(new LabelError(part, backupLabel.key(), LabelText.BACKUP_NEEDS_PIN.format()));
             }
             if (settings.find(Label.VOLUME_STANDBY).isPresent() && !mount.readOnly() && !isPinned(mount, spec)) {
-                errors.add(new LabelError(
-                        part, Label.VOLUME_STANDBY.key(), NOT_PINNED_MESSAGE.formatted("has a standby")));
+                errors.add(new LabelError(part, Label.VOLUME_STANDBY.key(), LabelText.STANDBY_NEEDS_PIN.format()));
             }
         }
         return errors;
@@ -109,7 +105,8 @@ public final class LabelErrors {
             for (var label : volumeWideLabels(use).entrySet()) {
                 if (!merged.computeIfAbsent(label.getKey(), _ -> label.getValue())
                         .equals(label.getValue())) {
-                    return Optional.of(new LabelError("volume " + use.name(), label.getKey(), "it has two values"));
+                    return Optional.of(
+                            new LabelError("volume " + use.name(), label.getKey(), LabelText.TWO_VALUES.format()));
                 }
             }
         }

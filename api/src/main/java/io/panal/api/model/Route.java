@@ -1,6 +1,7 @@
 package io.panal.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.api.reason.LabelText;
 import io.panal.api.text.Printable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -63,15 +64,14 @@ public record Route(
         }
         requirePath(path);
         if (port < 1 || port > 65_535) {
-            throw new IllegalArgumentException("%d is no port from 1 to 65535".formatted(port));
+            throw new IllegalArgumentException(LabelText.PORT_OUT_OF_RANGE.format(port));
         }
         rules = List.copyOf(rules);
         if (rules.size() > RULES_MAX) {
-            throw new IllegalArgumentException("a route has at most %d guards and headers".formatted(RULES_MAX));
+            throw new IllegalArgumentException(LabelText.TOO_MANY_GUARDS.format(RULES_MAX));
         }
         if (rules.stream().mapToInt(RouteRule::headerCharacters).sum() > HEADER_CHARACTERS_MAX) {
-            throw new IllegalArgumentException(
-                    "a route's headers have at most %d characters together".formatted(HEADER_CHARACTERS_MAX));
+            throw new IllegalArgumentException(LabelText.HEADERS_TOO_LONG.format(HEADER_CHARACTERS_MAX));
         }
     }
 
@@ -86,8 +86,7 @@ public record Route(
 
     /// Returns the exception that explains the valid syntax of route paths to the user.
     private static IllegalArgumentException invalidPath(String path) {
-        return new IllegalArgumentException("%s is no path: write segments of letters, digits and ._~- such as /api/v1"
-                .formatted(quoteForMessage(path)));
+        return new IllegalArgumentException(LabelText.INVALID_PATH.format(quoteForMessage(path)));
     }
 
     /// Rejects a service whose routes have more than 500,000 characters of rules in total.
@@ -100,9 +99,7 @@ public record Route(
     /// @throws IllegalArgumentException with a message for the user
     public static void validateTotalRuleSize(long characters) {
         if (characters > SERVICE_RULE_CHARACTERS_MAX) {
-            throw new IllegalArgumentException(
-                    "the rules of all its routes have more than %d characters: use fewer routes, or a wildcard"
-                            .formatted(SERVICE_RULE_CHARACTERS_MAX));
+            throw new IllegalArgumentException(LabelText.RULES_TOO_LONG.format(SERVICE_RULE_CHARACTERS_MAX));
         }
     }
 
@@ -136,9 +133,7 @@ public record Route(
                 || !labels.stream().allMatch(HOST_LABEL.asMatchPredicate())
                 || Character.isDigit(labels.getLast().charAt(0))
                 || (labels.size() == 1 && !host.equals("localhost"))) {
-            throw new IllegalArgumentException(
-                    "%s is no host name such as shop.example.com or shop.test: it needs a domain, and only a to z, digits and hyphens between its dots"
-                            .formatted(quoteForMessage(host)));
+            throw new IllegalArgumentException(LabelText.INVALID_ROUTE_HOST.format(quoteForMessage(host)));
         }
     }
 
@@ -163,10 +158,8 @@ public record Route(
             Matcher parts = ENTRY.matcher(entry.strip());
             if (!parts.matches()) {
                 throw new IllegalArgumentException(
-                        "%s is no route: %swrite the name and the container's port, such as shop.example.com:8080 or example.com/api:9000, with commas between routes"
-                                .formatted(
-                                        quoteForMessage(entry.strip()),
-                                        entry.contains("://") ? "leave out https://, and " : ""));
+                        (entry.contains("://") ? LabelText.ROUTE_WITH_SCHEME : LabelText.INVALID_ROUTE)
+                                .format(quoteForMessage(entry.strip())));
             }
             routes.add(fromUserInput(parts.group(1), parts.group(2), Integer.parseInt(parts.group(3))));
         }
@@ -184,7 +177,8 @@ public record Route(
                 Route first = byKey.computeIfAbsent(key, _ -> route);
                 if (!first.equals(route)) {
                     throw new IllegalArgumentException(
-                            route.name() + (first.port == route.port ? " is named twice" : " leads to two ports"));
+                            (first.port == route.port ? LabelText.ROUTE_NAMED_TWICE : LabelText.ROUTE_TWO_PORTS)
+                                    .format(route.name()));
                 }
             }
         }

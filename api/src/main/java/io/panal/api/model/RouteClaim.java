@@ -1,5 +1,6 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.LabelText;
 import io.panal.api.setting.ValueType;
 import io.panal.api.text.Booleans;
 import java.util.List;
@@ -24,8 +25,7 @@ public record RouteClaim(
 
     /// The warning that Traefik's sticky sessions are unsupported, which matters only for a service with several
     /// tasks.
-    public static final String NOT_STICKY =
-            "sticky sessions have no effect: run one task, or let the tasks share their sessions";
+    public static final String NOT_STICKY = LabelText.NOT_STICKY.format();
 
     /// A Traefik router, with the routes derived from the router's rule.
     ///

@@ -1,5 +1,6 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.LabelText;
 import io.panal.api.setting.Setting;
 import io.panal.api.setting.ValueType;
 import io.panal.api.text.Durations;
@@ -18,24 +19,26 @@ record RouteLabels(Settings settings) {
     static final ValueType<List<String>> NETWORKS =
             new ValueType<>("a network", "192.0.2.0/24", "[0-9A-Fa-f.:/]+", RouteRule.Allow::normalizeNetwork).list();
     /// Parses a label value that lists host names.
-    static final ValueType<List<String>> HOSTS =
-            ValueType.text("a host name", "www.example.com", "[\\w*.-]+").list();
+    static final ValueType<List<String>> HOSTS = ValueType.text(
+                    LabelText.VALUE_HOST.format(), "www.example.com", "[\\w*.-]+")
+            .list();
     /// Parses a label value that lists wildcard names.
     static final ValueType<List<String>> WILDCARDS = ValueType.text(
-                    "a wildcard in lower case", "*.example.com", "\\*\\.[a-z0-9-]+\\.[a-z0-9.-]+")
+                    LabelText.VALUE_WILDCARD.format(), "*.example.com", "\\*\\.[a-z0-9-]+\\.[a-z0-9.-]+")
             .map(name -> {
                 Route.requireHost(name);
                 return name;
             })
             .list();
     /// Parses a label value that lists HTTP header names.
-    static final ValueType<List<String>> HEADER_NAMES =
-            ValueType.text("a header's name", "X-User", "[\\w.-]+").list();
+    static final ValueType<List<String>> HEADER_NAMES = ValueType.text(
+                    LabelText.VALUE_HEADER.format(), "X-User", "[\\w.-]+")
+            .list();
     /// Validates a label value as an HTTP header value: one line of printable ASCII.
-    static final ValueType<String> HEADER = ValueType.text("one line of ASCII characters", "no-store", "[ -~]*");
+    static final ValueType<String> HEADER = ValueType.text(LabelText.VALUE_LINE.format(), "no-store", "[ -~]*");
     /// Parses a label value such as `20/s` into a rate limit rule.
-    static final ValueType<RouteRule> RATE = ValueType.of(
-            "a rate such as 20/s or 100/5m", "20/s", "[1-9][0-9]{0,8}/[0-9]*[smh]", RouteLabels::parseRate);
+    static final ValueType<RouteRule> RATE =
+            ValueType.of(LabelText.VALUE_RATE.format(), "20/s", "[1-9][0-9]{0,8}/[0-9]*[smh]", RouteLabels::parseRate);
     /// Parses a label value of the form `SERVICE:PORT/PATH` into a forward-auth rule.
     static final ValueType<RouteRule.ForwardAuth> AUTH = new ValueType<>(
             "SERVICE:PORT/PATH",
@@ -44,10 +47,10 @@ record RouteLabels(Settings settings) {
             address -> RouteRule.ForwardAuth.parse(address, List.of()));
     /// Validates a label value as an email address.
     static final ValueType<String> EMAIL =
-            ValueType.text("an email address", "ana@example.com", "[\\w.+'-]+@[A-Za-z0-9.-]+");
+            ValueType.text(LabelText.VALUE_EMAIL.format(), "ana@example.com", "[\\w.+'-]+@[A-Za-z0-9.-]+");
     /// Validates a label value as the HTTPS URL of an ACME directory.
     static final ValueType<String> DIRECTORY = ValueType.text(
-            "the address of an ACME directory by HTTPS",
+            LabelText.VALUE_DIRECTORY.format(),
             HttpsSettings.LETS_ENCRYPT,
             "https://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[\\w./~=?&-]*)?");
 
@@ -120,7 +123,7 @@ record RouteLabels(Settings settings) {
         List<Route> all = new ArrayList<>(routes);
         for (String host : hosts) {
             if (host.equalsIgnoreCase(routes.getFirst().host())) {
-                throw new IllegalArgumentException("%s would redirect to itself".formatted(host));
+                throw new IllegalArgumentException(LabelText.REDIRECTS_TO_ITSELF.format(host));
             }
             all.add(Route.fromUserInput(host, "", routes.getFirst().port()).withRules(rules));
         }

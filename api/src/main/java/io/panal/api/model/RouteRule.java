@@ -3,6 +3,8 @@ package io.panal.api.model;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.api.address.Ipv6Subnet;
 import io.panal.api.codec.Since;
+import io.panal.api.reason.LabelText;
+import io.panal.api.reason.ReasonKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -41,7 +43,7 @@ public sealed interface RouteRule {
         private static final Pattern IPV4 = Pattern.compile("(%1$s\\.){3}%1$s(/(3[0-2]|[12]?[0-9]))?".formatted(BYTE));
 
         public Allow {
-            require(!networks.isEmpty(), "", "list of networks");
+            require(!networks.isEmpty(), "", LabelText.NO_NETWORK_LIST);
             networks = networks.stream().map(Allow::normalizeNetwork).toList();
             requireText(String.join(",", networks));
         }
@@ -51,7 +53,7 @@ public sealed interface RouteRule {
         /// @throws IllegalArgumentException if the text is neither
         static String normalizeNetwork(String text) {
             Optional<Ipv6Subnet> ipv6 = Ipv6Subnet.parse(text);
-            require(ipv6.isPresent() || IPV4.matcher(text).matches(), text, "address or network such as 192.0.2.0/24");
+            require(ipv6.isPresent() || IPV4.matcher(text).matches(), text, LabelText.INVALID_NETWORK);
             return ipv6.map(Ipv6Subnet::toString).orElse(text);
         }
     }
@@ -63,7 +65,7 @@ public sealed interface RouteRule {
     record RateLimit(Duration interval, int burst) implements RouteRule {
         public RateLimit {
             if (interval.compareTo(Duration.ofNanos(1000)) < 0 || interval.toDays() > 1 || burst < 1) {
-                throw new IllegalArgumentException("a rate must be between one a day and a million a second");
+                throw new IllegalArgumentException(LabelText.RATE_OUT_OF_RANGE.format());
             }
         }
     }
@@ -74,7 +76,7 @@ public sealed interface RouteRule {
     record Redirect(String host, int status) implements RouteRule {
         public Redirect {
             Route.requireHost(host);
-            require(!host.startsWith("*"), host, "single name to which a client can be sent");
+            require(!host.startsWith("*"), host, LabelText.INVALID_REDIRECT);
         }
     }
 
@@ -95,16 +97,14 @@ public sealed interface RouteRule {
         public Passwords {
             users = List.copyOf(users);
             if (users.size() > USERS_MAX) {
-                throw new IllegalArgumentException("a route has at most %d users".formatted(USERS_MAX));
+                throw new IllegalArgumentException(LabelText.TOO_MANY_ROUTE_USERS.format(USERS_MAX));
             }
             for (int at = 0; at < users.size(); at++) {
                 if (!HTPASSWD_LINE.matcher(users.get(at)).matches()) {
-                    throw new IllegalArgumentException(
-                            "entry %d is not USER:HASH as `htpasswd -nB USER` prints it, with a cost of at most 14"
-                                    .formatted(at + 1));
+                    throw new IllegalArgumentException(LabelText.INVALID_HTPASSWD.format(at + 1));
                 }
             }
-            require(realm.matches("[ -~&&[^\"\\\\]]{1,253}"), realm, "realm");
+            require(realm.matches("[ -~&&[^\"\\\\]]{1,253}"), realm, LabelText.INVALID_REALM);
             if (!userHeader.isEmpty()) {
                 requireHeader(userHeader);
             }
@@ -127,8 +127,8 @@ public sealed interface RouteRule {
         private static final Pattern ADDRESS = Pattern.compile("(?:http://)?([\\w-]++)(?::([0-9]{1,5}))?(/.*)?");
 
         public ForwardAuth {
-            require(port > 0 && port <= 65_535, Integer.toString(port), "port from 1 to 65535");
-            require(path.matches("/[!-~]*+"), path, "path");
+            require(port > 0 && port <= 65_535, Integer.toString(port), LabelText.PORT_OUT_OF_RANGE);
+            require(path.matches("/[!-~]*+"), path, LabelText.INVALID_RULE_PATH);
             headers = List.copyOf(headers);
             headers.forEach(RouteRule::requireHeader);
             requireText(service + path + headers);
@@ -141,8 +141,7 @@ public sealed interface RouteRule {
         static ForwardAuth parse(String address, List<String> headers) {
             Matcher parts = ADDRESS.matcher(address.strip());
             if (!parts.matches()) {
-                throw new IllegalArgumentException(
-                        "the auth service must be a service of this swarm, written as SERVICE:PORT/PATH, such as login:4180/");
+                throw new IllegalArgumentException(LabelText.INVALID_AUTH_SERVICE.format());
             }
             int port = Integer.parseInt(Objects.requireNonNullElse(parts.group(2), "80"));
             return new ForwardAuth(parts.group(1), port, Objects.requireNonNullElse(parts.group(3), "/"), headers);
@@ -158,7 +157,7 @@ public sealed interface RouteRule {
     record StripPrefix(List<String> prefixes) implements RouteRule {
         public StripPrefix {
             prefixes = List.copyOf(prefixes);
-            prefixes.forEach(prefix -> require(prefix.matches("/[!-~]*+"), prefix, "path"));
+            prefixes.forEach(prefix -> require(prefix.matches("/[!-~]*+"), prefix, LabelText.INVALID_RULE_PATH));
             requireText(prefixes.toString());
         }
     }
@@ -186,7 +185,7 @@ public sealed interface RouteRule {
     /// Prepends a prefix to the request path.
     record AddPrefix(String prefix) implements RouteRule {
         public AddPrefix {
-            require(prefix.matches("/[\\w./~-]{0,200}"), prefix, "path");
+            require(prefix.matches("/[\\w./~-]{0,200}"), prefix, LabelText.INVALID_RULE_PATH);
         }
     }
 
@@ -236,7 +235,7 @@ public sealed interface RouteRule {
             implements RouteRule {
         public ReplacePrefix {
             for (String path : List.of(prefix + repeated, replacement)) {
-                require(path.matches("(/[\\w./~+@:=-]{0,400})?"), path, "path");
+                require(path.matches("(/[\\w./~+@:=-]{0,400})?"), path, LabelText.INVALID_RULE_PATH);
             }
         }
     }
@@ -249,7 +248,7 @@ public sealed interface RouteRule {
 
         public Maintenance {
             if (message.isBlank() || message.length() > MESSAGE_LENGTH_MAX) {
-                throw new IllegalArgumentException("a message has 1 to %d characters".formatted(MESSAGE_LENGTH_MAX));
+                throw new IllegalArgumentException(LabelText.MESSAGE_LENGTH.format(MESSAGE_LENGTH_MAX));
             }
         }
     }
@@ -265,22 +264,21 @@ public sealed interface RouteRule {
         require(
                 name.matches("(?i)(?!(content-length|transfer-encoding|te|expect)$)[\\w.-]{1,100}"),
                 name,
-                "header that a route may change");
+                LabelText.PROTECTED_HEADER);
     }
 
     /// Validates that a value is a single line of printable ASCII within the length limit. The error message omits
     /// the value, which may be a secret token.
     private static void requireText(String text) {
         if (text.length() > CHARACTERS_MAX || !text.matches("[ -~]*+")) {
-            throw new IllegalArgumentException(
-                    "a value must be one line of at most %d ASCII characters".formatted(CHARACTERS_MAX));
+            throw new IllegalArgumentException(LabelText.INVALID_HEADER_VALUE.format(CHARACTERS_MAX));
         }
     }
 
     /// Throws an `IllegalArgumentException` saying that `text` is not a valid `kind`, unless `isValid` is true.
-    private static void require(boolean isValid, String text, String kind) {
+    private static void require(boolean isValid, String text, ReasonKind error) {
         if (!isValid) {
-            throw new IllegalArgumentException("%s is no %s".formatted(Route.quoteForMessage(text), kind));
+            throw new IllegalArgumentException(error.format(Route.quoteForMessage(text)));
         }
     }
 }

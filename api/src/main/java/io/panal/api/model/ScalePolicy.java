@@ -1,5 +1,6 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.LabelText;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
@@ -35,21 +36,17 @@ public record ScalePolicy(long min, long max, Measure measure, double target, Du
         long max = settings.value(Label.SCALE_MAX);
         Optional<Double> cpu = settings.find(Label.SCALE_CPU);
         Optional<Double> requests = settings.find(Label.SCALE_REQUESTS);
-        settings.require(max >= min, Label.SCALE_MAX, "it is below min");
-        settings.require(max > 0, Label.SCALE_MAX, "it must be at least 1");
+        settings.require(max >= min, Label.SCALE_MAX, LabelText.BELOW_MIN.format());
+        settings.require(max > 0, Label.SCALE_MAX, LabelText.BELOW_ONE.format());
         settings.require(
                 min == 0 || settings.find(Label.SCALE_IDLE).isEmpty(),
                 Label.SCALE_IDLE,
-                "only a service with min 0 sleeps");
-        settings.require(
-                cpu.isEmpty() || requests.isEmpty(),
-                Label.SCALE_CPU,
-                "a service has one measure: remove cpu or requests");
+                LabelText.SLEEP_NEEDS_ZERO.format());
+        settings.require(cpu.isEmpty() || requests.isEmpty(), Label.SCALE_CPU, LabelText.TWO_MEASURES.format());
         settings.require(
                 cpu.isPresent() || requests.isPresent() || (min == 0 && max == 1),
                 Label.SCALE_MAX,
-                "it needs a measure: add %s (open requests for each task) or %s (cores for each task)"
-                        .formatted(Label.SCALE_REQUESTS, Label.SCALE_CPU));
+                LabelText.NEEDS_MEASURE.format(Label.SCALE_REQUESTS, Label.SCALE_CPU));
         var policy = new ScalePolicy(
                 min,
                 max,

@@ -1,5 +1,6 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.LabelText;
 import io.panal.api.schedule.Cron;
 import io.panal.api.setting.LabelError;
 import io.panal.api.setting.LabelPlace;
@@ -65,7 +66,7 @@ public final class Settings {
             definition(key)
                     .flatMap(Setting::prerequisite)
                     .filter(needed -> labels.getOrDefault(needed.key(), "").isBlank())
-                    .ifPresent(needed -> recordError(key, "it needs the label " + needed));
+                    .ifPresent(needed -> recordError(key, LabelText.NEEDS_LABEL.format(needed)));
         }
         routeClaim = place == LabelPlace.SERVICE ? new RouteLabels(this).buildClaim(labels) : RouteClaim.NONE;
         scalePolicy = ScalePolicy.of(this);
@@ -174,9 +175,11 @@ public final class Settings {
         Optional<Setting<?>> found = definition(key);
         if (found.isEmpty()) {
             recordError(
-                    key, "it is not known" + (errors.size() < SUGGESTIONS_MAX ? suggestNearestKey(key, place) : ""));
+                    key,
+                    LabelText.UNKNOWN_LABEL.format()
+                            + (errors.size() < SUGGESTIONS_MAX ? suggestNearestKey(key, place) : ""));
         } else if (!found.get().places().contains(place)) {
-            recordError(key, "it has no effect here: give it to " + found.get().directions());
+            recordError(key, LabelText.LABEL_MISPLACED.format(found.get().directions()));
         } else if (!text.isEmpty() || !found.get().mayBeEmpty()) {
             tryParse(key, () -> found.get().type().parser().apply(text)).ifPresent(value -> values.put(key, value));
         }
@@ -192,8 +195,10 @@ public final class Settings {
         }
         String nearest = Suggestions.nearest(typed, candidates.keySet(), 200).orElseThrow();
         Setting<?> setting = Objects.requireNonNull(candidates.get(nearest));
-        return "; did you mean %s?".formatted(nearest)
-                + (setting.places().contains(place) ? "" : " Give that to " + setting.directions());
+        return "; "
+                + (setting.places().contains(place)
+                        ? LabelText.DID_YOU_MEAN.format(nearest)
+                        : LabelText.DID_YOU_MEAN_ELSEWHERE.format(nearest, setting.directions()));
     }
 
     /// Runs a parser or a validating constructor. On an `IllegalArgumentException`, records an error for the label

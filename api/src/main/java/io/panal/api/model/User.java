@@ -2,6 +2,7 @@ package io.panal.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.api.codec.Since;
+import io.panal.api.reason.AccessText;
 import io.panal.api.setting.Grant;
 import io.panal.api.text.StackPatterns;
 import java.time.Instant;
@@ -201,18 +202,14 @@ public record User(
     /// Returns the error message if the user was removed or the key has expired; empty if the key is accepted.
     public Optional<String> refusal(Instant now) {
         if (isRemoved) {
-            return Optional.of("user %s was removed".formatted(name));
+            return Optional.of(AccessText.USER_REMOVED.format(name));
         }
         if (!hasKey() && !key.expiresAt().isAfter(now)) {
-            return Optional.of(
-                    "user %1$s expired at %2$s: an administrator extends that with `panal user update %1$s --expires 90d`"
-                            .formatted(name, key.expiresAt()));
+            return Optional.of(AccessText.USER_EXPIRED.format(name, key.expiresAt()));
         }
         return key.expiresAt().isAfter(now)
                 ? Optional.empty()
-                : Optional.of(
-                        "the key of user %1$s expired at %2$s: an administrator makes a new one with `panal user update %1$s --new-key`"
-                                .formatted(name, key.expiresAt()));
+                : Optional.of(AccessText.USER_KEY_EXPIRED.format(name, key.expiresAt()));
     }
 
     /// Returns whether this is a local user who still has the key and each right of an earlier version.

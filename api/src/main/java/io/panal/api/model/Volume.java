@@ -1,6 +1,7 @@
 package io.panal.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.api.reason.KeeperText;
 import io.panal.api.setting.LabelPlace;
 import java.time.Duration;
 import java.time.Instant;
@@ -235,7 +236,7 @@ public record Volume(
             String id, Instant at, Ending ending, String error, String result, String warning, Optional<Size> size) {
         /// The error message of a cancelled transfer or backup. Also identifies cancellations in records of
         /// release 0.2.0.
-        private static final String CANCELLATION = "it was cancelled";
+        private static final String CANCELLATION = KeeperText.TRANSFER_CANCELLED.format();
 
         /// Converts records of release 0.2.0, which have no `ending` and append the warning to `result`.
         public Outcome {

@@ -1,5 +1,6 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.LabelText;
 import io.panal.api.schedule.Cron;
 import io.panal.api.setting.LabelPlace;
 import io.panal.api.setting.Setting;
@@ -17,7 +18,7 @@ import java.util.TreeMap;
 public record VolumeSettings(Settings settings) {
     /// The label value type for backup retention rules, such as `daily=7,weekly=4`.
     static final ValueType<Map<String, Integer>> RETENTION = ValueType.text(
-                    "a number above 0 for last, hourly, daily, weekly, monthly or yearly",
+                    LabelText.VALUE_RETENTION.format(),
                     "daily=7",
                     "(last|hourly|daily|weekly|monthly|yearly)=[1-9][0-9]{0,5}")
             .list()
@@ -26,7 +27,7 @@ public record VolumeSettings(Settings settings) {
     /// The value type for constraints on the nodes that may get a volume's copy. Accepts only attributes that
     /// managers set, because a node controls its own host name and engine labels.
     static final ValueType<List<String>> NODE_CONSTRAINTS = ValueType.text(
-                    "a constraint on node.role, node.id or node.labels",
+                    LabelText.VALUE_CONSTRAINT.format(),
                     "node.labels.data==true",
                     "node\\.role *[=!]= *(manager|worker)|node\\.(id|labels\\.[\\w.-]+) *[=!]= *[\\w.:/-]+")
             .list();
@@ -84,8 +85,7 @@ public record VolumeSettings(Settings settings) {
                 .ifPresent(method -> settings.require(
                         (method == Method.DUMP) == hasDump,
                         Label.BACKUP_BY,
-                        (hasDump ? "it must be dump beside %s" : "the method dump needs a command in %s")
-                                .formatted(Label.BACKUP_DUMP)));
+                        (hasDump ? LabelText.MUST_BE_DUMP : LabelText.DUMP_NEEDS_COMMAND).format(Label.BACKUP_DUMP)));
     }
 
     /// Returns when the volume's next backup is or was due: the first scheduled time after the last successful
@@ -162,7 +162,7 @@ public record VolumeSettings(Settings settings) {
     /// Parses backup retention rules such as `daily=7` into snapshot counts by period. `last` defaults to 3.
     private static Map<String, Integer> parseRetention(List<String> rules) {
         if (rules.isEmpty()) {
-            throw new IllegalArgumentException("write at least one rule, such as daily=7");
+            throw new IllegalArgumentException(LabelText.NEEDS_RULE.format());
         }
         // `daily` keeps only a day's last snapshot, so without `last` the backup of a volume that was just emptied
         // would delete the good snapshot.

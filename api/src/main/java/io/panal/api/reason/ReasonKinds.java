@@ -9,16 +9,23 @@ import java.util.stream.Stream;
 /// Lists the kinds of all tables.
 public final class ReasonKinds {
     private static final List<ReasonKind> ALL = Stream.<ReasonKind[]>of(
+                    AccessText.values(),
                     AddressText.values(),
                     CommonText.values(),
                     ConflictText.values(),
+                    DataText.values(),
                     DecisionText.values(),
                     DurationText.values(),
                     ForecastText.values(),
                     HostText.values(),
+                    KeeperText.values(),
+                    LabelText.values(),
                     MemberText.values(),
+                    MembershipText.values(),
                     NodeText.values(),
                     PlacementText.values(),
+                    RecoveredText.values(),
+                    RefusalText.values(),
                     RouteText.values(),
                     RuntimeText.values(),
                     ServiceText.values(),

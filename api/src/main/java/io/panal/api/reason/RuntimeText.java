@@ -101,7 +101,23 @@ public enum RuntimeText implements ReasonKind {
             "se está uniendo a un swarm, y ningún manager lo ha admitido aún"),
     SEE_MEMBERSHIP(
             "see \"Membership\" in the manual, or for a damaged file \"Repair a damaged node\" in the manual",
-            "mira \"Membership\" en el manual o, si hay un archivo dañado, \"Repair a damaged node\" en el manual");
+            "mira \"Membership\" en el manual o, si hay un archivo dañado, \"Repair a damaged node\" en el manual"),
+    TRANSFER_PORT_TAKEN(
+            "other nodes cannot fetch images and volumes from this node, because port {}/tcp was in use when it started; now {*} has it: free it or set swarm-transfer-port in Panal's daemon.json, then restart Panal",
+            "otros nodos no pueden obtener imágenes ni volúmenes de este nodo, porque el puerto $1/tcp estaba ocupado cuando arrancó; ahora lo tiene $2: libéralo o pon swarm-transfer-port en el daemon.json de Panal, y reinicia Panal"),
+    AUDIT_LOG_UNWRITABLE(
+            "the audit log {} cannot be written: {\"}", "no se puede escribir el registro de auditoría $1: $2"),
+    USERS_PORT_FAILS("users cannot reach this manager: {*}", "los usuarios no pueden llegar a este manager: $1"),
+    PROXY_TOO_BUSY(
+            "HAProxy is too busy to respond to the daemon: `panal route logs` shows its clients",
+            "HAProxy está demasiado ocupado para responder al daemon: `panal route logs` muestra sus clientes"),
+    PROXY_REFUSES_CERTIFICATE(
+            "HAProxy cannot load the certificate of {+}: the daemon's log says why",
+            "HAProxy no puede cargar el certificado de $1: el log del daemon dice por qué"),
+    DASHBOARD_NOT_SERVED("this node does not serve the dashboard: {*}", "este nodo no sirve el panel: $1"),
+    DASHBOARD_KEEPS_FAILING(
+            "the dashboard's process keeps failing: {\"}", "el proceso del panel falla una y otra vez: $1"),
+    DASHBOARD_CANNOT_START("the dashboard's process cannot start: {\"}", "el proceso del panel no puede arrancar: $1");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings
     private final Wording wording;

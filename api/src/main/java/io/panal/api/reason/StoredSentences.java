@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Finds the kind of a sentence that has none: one from a field of Docker's or from the cluster's state, a node's
 /// report, or the response of an earlier release.
@@ -47,12 +48,36 @@ public final class StoredSentences {
         if (sentence.isEmpty() || depth > DEPTH_MAX) {
             return Reason.quotation(sentence);
         }
-        return readKind(sentence, depth)
-                .or(() -> readClauses(sentence, "; ", CommonText.AND, depth))
+        Optional<Reason> whole = readKind(sentence, depth);
+        if (whole.isPresent() && !mayHaveCutAClause(whole.get())) {
+            return whole.get();
+        }
+        Optional<Reason> clauses = readClauses(sentence, "; ", CommonText.AND, depth)
                 .or(() -> readClauses(sentence, ": ", CommonText.BECAUSE, depth))
                 .or(() -> readClauses(sentence, ". ", CommonText.NEXT_SENTENCE, depth))
-                .or(() -> readAfterName(sentence, depth))
+                .or(() -> readAfterName(sentence, depth));
+        return Stream.concat(whole.stream(), clauses.stream())
+                .min(Comparator.comparingInt(StoredSentences::countQuotedCharacters))
                 .orElseGet(() -> Reason.quotation(sentence));
+    }
+
+    /// Returns whether a kind that begins with a hole has left a quotation. A kind such as `{*} to {*}` also fits
+    /// sentences in which its word belongs to a later clause.
+    private static boolean mayHaveCutAClause(Reason reason) {
+        return countQuotedCharacters(reason) > 0
+                && ReasonKinds.find(reason.kind())
+                        .orElseThrow()
+                        .wording()
+                        .english()
+                        .startsWith("{");
+    }
+
+    private static int countQuotedCharacters(Reason reason) {
+        return reason.isQuotation()
+                ? reason.text().length()
+                : reason.values().stream()
+                        .mapToInt(StoredSentences::countQuotedCharacters)
+                        .sum();
     }
 
     /// Reads a known sentence after a name and a colon, such as a release's cause after its service.

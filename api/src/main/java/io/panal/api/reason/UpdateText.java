@@ -55,7 +55,12 @@ public enum UpdateText implements ReasonKind {
     ITS_TASKS_END("its tasks end", "sus tareas terminan"),
     NOT_STARTED_IN_TIME("a task has not started in ten minutes", "una tarea no ha arrancado en diez minutos"),
     NEW_TASK_FAILED("a new task has failed", "una tarea nueva ha fallado"),
-    A_FAILED_RELEASE("a failed release: {*}", "una versión fallida: $1");
+    A_FAILED_RELEASE("a failed release: {*}", "una versión fallida: $1"),
+    PROBE_FAILS(
+            "GET {} on port {} {*}, unlike the previous version; if that is meant, set the label {}=false",
+            "GET $1 en el puerto $2 $3, a diferencia de la versión anterior; si es a propósito, pon la etiqueta $4=false"),
+    PROBE_GETS_STATUS("responds with {}", "responde con $1"),
+    PROBE_GETS_NOTHING("gets no response ({\"})", "no recibe respuesta ($1)");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings
     private final Wording wording;

@@ -1,5 +1,6 @@
 package io.panal.api.schedule;
 
+import io.panal.api.reason.LabelText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,9 +57,7 @@ public final class Cron {
     public static Cron of(String expression, String zone) {
         String[] fields = expandAlias(expression.strip()).split("\\s+", -1);
         if (fields.length != FIELDS) {
-            throw new Malformed("\"%s\" is not a schedule: use five fields (minute, hour, day, month, day of the week),"
-                            .formatted(expression)
-                    + " or @hourly, @daily, @weekly, @monthly or @yearly");
+            throw new Malformed(LabelText.INVALID_SCHEDULE.format(expression));
         }
         List<CronField> parsed = new ArrayList<>();
         for (CronField.Kind kind : CronField.Kind.values()) {
@@ -66,7 +65,7 @@ public final class Cron {
         }
         Cron cron = new Cron(parsed, parseZone(zone));
         if (cron.next(Instant.EPOCH).isEmpty()) {
-            throw new Malformed("\"%s\" never runs: no month has that day".formatted(expression));
+            throw new Malformed(LabelText.SCHEDULE_NEVER_RUNS.format(expression));
         }
         return cron;
     }
@@ -95,7 +94,7 @@ public final class Cron {
         try {
             return name.isEmpty() ? ZoneOffset.UTC : ZoneId.of(name);
         } catch (DateTimeException unknown) {
-            throw new Malformed("\"%s\" is not a time zone: write one like Europe/Madrid or UTC".formatted(name));
+            throw new Malformed(LabelText.INVALID_TIME_ZONE.format(name));
         }
     }
 

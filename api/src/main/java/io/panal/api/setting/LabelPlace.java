@@ -1,15 +1,17 @@
 package io.panal.api.setting;
 
+import io.panal.api.reason.LabelText;
+
 /// The kind of object that a label is set on.
 public enum LabelPlace {
     /// The label is set on a service, not on the service's containers.
-    SERVICE("a service (`deploy.labels`, or `docker service create --label`)"),
+    SERVICE(LabelText.PLACE_SERVICE.format()),
     /// The label is set on a service's volume mount.
-    VOLUME("a service's volume (`labels` in the top-level `volumes`, or `--mount volume-label=`)"),
-    SECRET("a secret"),
-    CONFIG("a config"),
+    VOLUME(LabelText.PLACE_VOLUME.format()),
+    SECRET(LabelText.PLACE_SECRET.format()),
+    CONFIG(LabelText.PLACE_CONFIG.format()),
     /// The label is set on the swarm's spec, as a cluster-wide setting.
-    SWARM("the swarm"),
+    SWARM(LabelText.PLACE_SWARM.format()),
     /// Any object whose labels Panal does not interpret: containers, networks, nodes, images, and volumes outside
     /// services.
     OTHER("");

@@ -1,8 +1,8 @@
 package io.panal.api.setting;
 
+import io.panal.api.reason.LabelText;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// The definition of an `io.panal.*` label: key, value type, default and access rights.
 ///
@@ -80,7 +80,10 @@ public record Setting<T>(
 
     /// Returns a phrase for error messages on where the label belongs and how to set the label there.
     public String directions() {
-        return places.stream().map(LabelPlace::directions).collect(Collectors.joining(", or to "));
+        return places.stream()
+                .map(LabelPlace::directions)
+                .reduce(LabelText.OR_OTHER_PLACE::format)
+                .orElse("");
     }
 
     @Override

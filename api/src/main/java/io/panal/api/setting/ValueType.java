@@ -1,6 +1,7 @@
 package io.panal.api.setting;
 
 import io.panal.api.codec.Codec;
+import io.panal.api.reason.LabelText;
 import io.panal.api.schedule.Cron;
 import io.panal.api.text.Booleans;
 import io.panal.api.text.Durations;
@@ -29,35 +30,35 @@ public record ValueType<T>(String description, String example, String pattern, F
     /// Accepts a shell command as a label's value, without validation.
     public static final ValueType<String> COMMAND = text("a shell command", "COMMAND", ANYTHING);
     /// Accepts a well-formed secret name as a label's value.
-    public static final ValueType<String> SECRET_NAME = text("the name of a secret", "my-secret", "[\\w.-]+");
+    public static final ValueType<String> SECRET_NAME = text(LabelText.VALUE_SECRET.format(), "my-secret", "[\\w.-]+");
     /// Parses a label's value as a boolean, such as `true`, `F` or `1`.
     public static final ValueType<Boolean> BOOLEAN =
             of("true or false", "true", "true|false|True|False|TRUE|FALSE|t|f|T|F|1|0", Booleans::parse);
     /// Parses a label's value as a non-negative integer of up to nine digits.
     public static final ValueType<Long> COUNT =
-            text("a whole number", "2", "[0-9]{1,9}").map(Long::valueOf);
+            text(LabelText.VALUE_NUMBER.format(), "2", "[0-9]{1,9}").map(Long::valueOf);
     /// Parses a label's value as a non-negative integer that is large enough for a time in seconds.
     public static final ValueType<Long> SERIAL =
-            text("a whole number", "2", "[0-9]{1,18}").map(Long::valueOf);
+            text(LabelText.VALUE_NUMBER.format(), "2", "[0-9]{1,18}").map(Long::valueOf);
     /// Parses a label's value as an integer from 1 to 999999.
     public static final ValueType<Integer> LIMIT =
-            text("a number from 1 to 999999", "200", "[1-9][0-9]{0,5}").map(Integer::valueOf);
+            text(LabelText.VALUE_LIMIT.format(), "200", "[1-9][0-9]{0,5}").map(Integer::valueOf);
     /// Parses a label's value as a positive decimal number, such as `0.7`.
     public static final ValueType<Double> AMOUNT = text(
-                    "a number above 0, such as 0.7 or 20", "2", "(?=.*[1-9])[0-9]{0,6}\\.?[0-9]{1,3}")
+                    LabelText.VALUE_AMOUNT.format(), "2", "(?=.*[1-9])[0-9]{0,6}\\.?[0-9]{1,3}")
             .map(Double::valueOf);
     /// Parses a label's value from `1%` to `99%` into a fraction.
-    public static final ValueType<Double> SHARE = text("a share from 1% to 99%", "10%", "[1-9][0-9]?%")
+    public static final ValueType<Double> SHARE = text(LabelText.VALUE_SHARE.format(), "10%", "[1-9][0-9]?%")
             .map(text -> Integer.parseInt(text.replace("%", "")) / 100.0);
     /// Parses a label's value as a duration, such as `30s`.
     public static final ValueType<Duration> DURATION =
-            of("a time", "30s", "0|\\+?[0-9.][0-9.nuµμmsh]*[smh]", Durations::parse);
+            of(LabelText.VALUE_TIME.format(), "30s", "0|\\+?[0-9.][0-9.nuµμmsh]*[smh]", Durations::parse);
     /// Parses a label's value as a duration that may include days, such as `7d`.
     public static final ValueType<Duration> AGE =
-            of("a time such as 12h or 7d", "30d", "0|[0-9][0-9.smhd]*[smhd]", Durations::parseWithDays);
+            of(LabelText.VALUE_AGE.format(), "30d", "0|[0-9][0-9.smhd]*[smhd]", Durations::parseWithDays);
     /// Parses a label's value such as `2g` into bytes.
     public static final ValueType<Long> SIZE =
-            of("a size such as 500m or 2g", "2g", "[0-9][0-9.]*[kmgtKMGT]?i?[bB]?", Sizes::parse);
+            of(LabelText.VALUE_SIZE.format(), "2g", "[0-9][0-9.]*[kmgtKMGT]?i?[bB]?", Sizes::parse);
     /// Parses a label's value as a duration from 1 second to 168 hours.
     public static final ValueType<Duration> DELAY = delay(1, "15m");
     /// Parses a label's value as a cron schedule in UTC.
@@ -89,7 +90,7 @@ public record ValueType<T>(String description, String example, String pattern, F
     /// Creates a value type for durations from `leastSeconds` to 168 hours.
     public static ValueType<Duration> delay(int leastSeconds, String example) {
         return of(
-                "a time from " + leastSeconds + "s to 168h",
+                LabelText.VALUE_DELAY.format(leastSeconds),
                 example,
                 DURATION.pattern,
                 text -> Durations.parse(text)
@@ -112,13 +113,14 @@ public record ValueType<T>(String description, String example, String pattern, F
 
     /// Creates a value type that parses a JSON object into a record, and rejects unknown fields.
     public static <T> ValueType<T> json(Class<T> type, String example) {
-        return text("a JSON object", example, "\\{" + ANYTHING + "\\}").map(text -> {
-            try {
-                return Codec.JSON.readStrict(text.getBytes(StandardCharsets.UTF_8), type);
-            } catch (Codec.Malformed wrong) {
-                throw new IllegalArgumentException(wrong.getMessage(), wrong);
-            }
-        });
+        return text(LabelText.VALUE_JSON.format(), example, "\\{" + ANYTHING + "\\}")
+                .map(text -> {
+                    try {
+                        return Codec.JSON.readStrict(text.getBytes(StandardCharsets.UTF_8), type);
+                    } catch (Codec.Malformed wrong) {
+                        throw new IllegalArgumentException(wrong.getMessage(), wrong);
+                    }
+                });
     }
 
     /// Returns a value type for a comma-separated, possibly empty list of this type's values.

@@ -3,11 +3,16 @@ package io.panal.api.reason;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.api.codec.Codec;
+import io.panal.api.model.LabelErrors;
+import io.panal.api.model.Settings;
+import io.panal.api.setting.LabelError;
+import io.panal.api.setting.LabelPlace;
 import io.panal.api.text.Durations;
 import io.panal.api.text.Printable;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +29,8 @@ class StoredSentencesTest {
             its tasks end: task: non-zero exit (1)                  | BECAUSE(ITS_TASKS_END(), EXIT(1))
             service web: a task has failed; no task is ready        | OF_SERVICE(web, AND(A_TASK_FAILED(), NO_TASK_READY()))
             shop_web: it has no task                                | BECAUSE(shop_web, HAS_NO_TASK())
+            rpc error: code = Unknown desc = update out of sequence | RPC_ERROR(Unknown, OUT_OF_SEQUENCE())
+            write /dev/sda: no space left on device                 | <write /dev/sda: no space left on device>
             disk on fire: call somebody; now                        | <disk on fire: call somebody; now>
             """)
     void aSentenceGetsItsKindAndOtherTextStaysAQuotation(String sentence, String expected) {
@@ -55,6 +62,22 @@ class StoredSentencesTest {
                             .as(outline(recovered))
                             .isEqualTo(countQuotations(reason));
                 });
+    }
+
+    @Test
+    void eachErrorOfALabelHasAKind() {
+        assertThat(Settings.ALL).allSatisfy(setting -> {
+            String key = setting.keyFor("name");
+            for (LabelPlace place : LabelPlace.values()) {
+                Map<String, String> labels = Map.of(key, "¿?", "io.panal.htps", "");
+                for (LabelError error : LabelErrors.of(labels, place)) {
+                    Reason reason = StoredSentences.recover(
+                            error.withPart("volume data").message());
+
+                    assertThat(countQuotations(reason)).as(outline(reason)).isZero();
+                }
+            }
+        });
     }
 
     @Test

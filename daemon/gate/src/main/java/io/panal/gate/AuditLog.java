@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.api.codec.Codec;
+import io.panal.api.reason.RuntimeText;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -165,7 +166,7 @@ public final class AuditLog {
             }
             failure = Optional.empty();
         } catch (IOException full) {
-            String reason = "the audit log %s cannot be written: %s".formatted(directory, full.getMessage());
+            String reason = RuntimeText.AUDIT_LOG_UNWRITABLE.format(directory, full.getMessage());
             if (failure.isEmpty()) {
                 LOG.log(WARNING, reason);
             }

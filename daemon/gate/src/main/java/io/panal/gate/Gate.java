@@ -4,6 +4,7 @@ import io.panal.api.model.Credential.BrowserSession;
 import io.panal.api.model.Id;
 import io.panal.api.model.Stored;
 import io.panal.api.model.User;
+import io.panal.api.reason.AccessText;
 import io.panal.api.request.Operation;
 import io.panal.api.setting.Access;
 import io.panal.core.store.View;
@@ -218,8 +219,7 @@ public final class Gate {
         caller.labelFilters = RequestRights.labelFilters(call);
         RequestRights.requireSimplePatterns(call);
         if (caller.isAudited() && audit.isOverBudget(caller.name())) {
-            throw new HttpRefusal(
-                    429, "user %s has made too many changes: try again in a minute".formatted(caller.name()));
+            throw new HttpRefusal(429, AccessText.TOO_MANY_CHANGES.format(caller.name()));
         }
         Optional<String> auditFailure = caller.isAudited() ? audit.flush() : Optional.empty();
         if (auditFailure.isPresent()) {

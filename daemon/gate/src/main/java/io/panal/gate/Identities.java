@@ -4,6 +4,7 @@ import io.panal.api.Hashes;
 import io.panal.api.model.Credential;
 import io.panal.api.model.Credential.BrowserSession;
 import io.panal.api.model.User;
+import io.panal.api.reason.AccessText;
 import io.panal.api.request.Operation;
 import io.panal.api.setting.Access;
 import io.panal.core.store.View;
@@ -37,7 +38,7 @@ final class Identities {
                 .header("Authorization")
                 .filter(header -> header.startsWith(BEARER))
                 .map(header -> Hashes.hex(header.substring(BEARER.length())))
-                .orElseThrow(() -> new HttpRefusal(401, "sign in first"));
+                .orElseThrow(() -> new HttpRefusal(401, AccessText.NOT_SIGNED_IN.format()));
     }
 
     /// Looks up the request's session in `view`, and records the session and its user in `caller`.
@@ -47,7 +48,7 @@ final class Identities {
         String hash = hashToken(caller.call);
         caller.credential = Optional.of(view.signIns()
                 .findValidCredential(BrowserSession.class, hash, Instant.now())
-                .orElseThrow(() -> new HttpRefusal(401, "this session has ended: sign in again")));
+                .orElseThrow(() -> new HttpRefusal(401, AccessText.SIGN_IN_ENDED.format())));
         caller.setIdentity(view.signIns().userWithCredential(hash), Optional.of(view));
         return caller.user().orElseThrow();
     }
@@ -59,7 +60,7 @@ final class Identities {
         }
         caller.hidesJoinTokens = caller.readsJoinTokens();
         if (caller.operation().map(Operation::needsRecentSignIn).orElseGet(caller::isAudited)) {
-            throw new HttpRefusal(428, "this action needs a sign-in of the last ten minutes: sign in again");
+            throw new HttpRefusal(428, AccessText.SIGN_IN_NOT_RECENT.format());
         }
     }
 

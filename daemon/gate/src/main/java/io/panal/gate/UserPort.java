@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.api.model.Meta;
 import io.panal.api.model.User;
 import io.panal.api.model.UserAuthority;
+import io.panal.api.reason.RuntimeText;
 import io.panal.core.store.View;
 import io.panal.http.HttpServer;
 import io.panal.kernel.crypto.Certificates;
@@ -118,7 +119,7 @@ public final class UserPort implements AutoCloseable {
             }
             problem = Optional.empty();
         } catch (IOException failed) {
-            problem = Optional.of("users cannot reach this manager: " + failed.getMessage());
+            problem = Optional.of(RuntimeText.USERS_PORT_FAILS.format(failed.getMessage()));
             stop();
         }
         return desired.isPresent();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.api.reason.DurationText;
 import io.panal.api.reason.ReasonKind;
 import io.panal.api.reason.ReasonKinds;
+import io.panal.api.reason.RecoveredText;
 import io.panal.api.reason.Wording;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,8 +57,8 @@ class ReasonKindsTest {
                 .containsAll(tables);
     }
 
-    /// A kind that no code uses would let the daemon's sentence drift away from its translation. Docker's durations
-    /// are only recovered, which `StoredSentencesTest` checks.
+    /// A kind that no code uses would let the daemon's sentence drift away from its translation. Some kinds are
+    /// only recovered, which `StoredSentencesTest` and `MemoryRefusalsTest` check.
     @Test
     void mainCodeUsesEachKind() {
         Set<String> used = Code.MAIN.stream()
@@ -69,7 +70,8 @@ class ReasonKindsTest {
                 .collect(Collectors.toSet());
 
         assertThat(ReasonKinds.all())
-                .filteredOn(kind -> !(kind instanceof DurationText) && !used.contains(kind.name()))
+                .filteredOn(kind ->
+                        !(kind instanceof DurationText || kind instanceof RecoveredText) && !used.contains(kind.name()))
                 .isEmpty();
     }
 

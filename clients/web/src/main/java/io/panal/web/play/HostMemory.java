@@ -1,5 +1,6 @@
 package io.panal.web.play;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.http.HttpRefusal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ final class HostMemory {
     /// @throws HttpRefusal 507 if too little memory is available
     static synchronized void reserve(int machines) throws IOException {
         if (!hasRoomFor(machines)) {
-            throw new HttpRefusal(507, "this host is full: it has no memory for %d more machines".formatted(machines));
+            throw new HttpRefusal(507, RefusalText.HOST_LACKS_MEMORY.format(machines));
         }
         pendingMachines += machines;
     }

@@ -1,5 +1,6 @@
 package io.panal.web.play;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
@@ -75,7 +76,7 @@ public record MachineEngines(Machines machines) {
             } catch (TimeoutException timedOut) {
                 // The interrupt closes the request's socket.
                 response.cancel(true);
-                throw new IOException("the engine of %s does not respond".formatted(name), timedOut);
+                throw new IOException(RefusalText.MACHINE_ENGINE_SILENT.format(name), timedOut);
             } catch (ExecutionException failed) {
                 if (failed.getCause() instanceof IOException failure) {
                     throw failure;

@@ -1,5 +1,6 @@
 package io.panal.web.play;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.http.HttpRefusal;
 import io.panal.machines.model.CommandResult;
 import io.panal.machines.model.MachineName;
@@ -140,7 +141,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
             int status = result.errors().contains("No space left") ? 507 : 409;
             throw new HttpRefusal(
                     status,
-                    "%s was not written: %s".formatted(path, result.errors().strip()));
+                    RefusalText.FILE_NOT_WRITTEN.format(path, result.errors().strip()));
         }
     }
 
@@ -173,7 +174,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
             int count = super.read(target, offset, length);
             remainingBytes -= Math.max(0, count);
             if (remainingBytes < 0) {
-                throw new HttpRefusal(413, "a file may have at most %d MB".formatted(FILE_BYTES_MAX >> 20));
+                throw new HttpRefusal(413, RefusalText.FILE_TOO_LARGE.format(FILE_BYTES_MAX >> 20));
             }
             return count;
         }

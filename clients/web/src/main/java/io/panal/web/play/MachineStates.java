@@ -1,5 +1,6 @@
 package io.panal.web.play;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
@@ -85,7 +86,7 @@ final class MachineStates {
                     swarms.isLeader(name) && isRunning,
                     isRunning ? swarms.portsOf(name) : List.of(),
                     record.get().faultsOf(name.text()),
-                    state.equals("failed") ? "its creation was not finished: delete it and create it again" : ""));
+                    state.equals("failed") ? RefusalText.MACHINE_UNFINISHED.format() : ""));
         }
         return views;
     }

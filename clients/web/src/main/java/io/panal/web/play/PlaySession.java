@@ -2,6 +2,7 @@ package io.panal.web.play;
 
 import io.panal.api.model.TaskState;
 import io.panal.api.reason.NodeText;
+import io.panal.api.reason.RefusalText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.view.NodeView;
@@ -116,7 +117,7 @@ public final class PlaySession {
         return machines.names().stream()
                 .filter(candidate -> candidate.text().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new HttpRefusal(404, "there is no machine \"%s\" in this session".formatted(name)));
+                .orElseThrow(() -> new HttpRefusal(404, RefusalText.NO_SUCH_MACHINE.format(name)));
     }
 
     /// Returns the host command prefix that enters a machine. The caller appends the program and arguments.
@@ -189,7 +190,7 @@ public final class PlaySession {
     public void showSwarmOf(MachineName manager) throws IOException {
         refresh();
         if (!observer.show(manager)) {
-            throw new HttpRefusal(409, "%s is not the manager of a swarm".formatted(manager));
+            throw new HttpRefusal(409, RefusalText.MACHINE_IS_NO_MANAGER.format(manager));
         }
     }
 
@@ -252,7 +253,7 @@ public final class PlaySession {
     public void setUp(SessionTemplate template) throws IOException {
         SessionTemplate validated = template.validate(limits.machines());
         if (!machines.names().isEmpty()) {
-            throw new HttpRefusal(409, "this session already has machines: delete them, or create a new session");
+            throw new HttpRefusal(409, RefusalText.SESSION_HAS_MACHINES.format());
         }
         startCreatingMachines(validated.machines().size(), () -> provision(validated), () -> startOver(validated));
     }
@@ -275,7 +276,7 @@ public final class PlaySession {
     public void restoreFailedSetup() throws IOException {
         sessions.loadUnfinishedTemplate(record)
                 .ifPresent(requested -> operations.restoreFailure(
-                        "the server stopped before this session was ready", () -> startOver(requested)));
+                        RefusalText.SESSION_INTERRUPTED.format(), () -> startOver(requested)));
     }
 
     /// Starts creating one machine in the background.
@@ -287,11 +288,11 @@ public final class PlaySession {
     public String addMachine(String name, String role) throws IOException {
         List<MachineName> existing = machines.names();
         if (existing.size() >= limits.machines()) {
-            throw new HttpRefusal(409, "a session has at most %d machines".formatted(limits.machines()));
+            throw new HttpRefusal(409, RefusalText.TOO_MANY_MACHINES.format(limits.machines()));
         }
         String machineName = name.isEmpty() ? nextFreeName(existing) : name;
         if (existing.stream().anyMatch(machine -> machine.text().equalsIgnoreCase(machineName))) {
-            throw new HttpRefusal(409, "there already is a machine \"%s\"".formatted(machineName));
+            throw new HttpRefusal(409, RefusalText.MACHINE_EXISTS.format(machineName));
         }
         var member = SessionTemplate.Member.plain(machineName, role);
         var _ = new SessionTemplate(
@@ -307,7 +308,7 @@ public final class PlaySession {
                 .validate(Integer.MAX_VALUE);
         Optional<MachineName> manager = role.isEmpty() ? Optional.empty() : findManager(states.running());
         if (role.equals("worker") && manager.isEmpty()) {
-            throw new HttpRefusal(409, "there is no swarm to join yet: create a manager first");
+            throw new HttpRefusal(409, RefusalText.NO_SWARM_TO_JOIN.format());
         }
         startCreatingMachines(1, () -> newProvisioner().addMachines(List.of(member), manager), () -> {
             if (machines.names().contains(MachineName.of(machineName))) {
@@ -490,7 +491,7 @@ public final class PlaySession {
     public synchronized boolean selectLessonStep(String lesson, int step) throws IOException {
         LessonProgress before = record.lesson()
                 .filter(progress -> progress.name().equals(lesson))
-                .orElse(new LessonProgress(lesson, step, List.of(), List.of(), Optional.empty()));
+                .orElse(new LessonProgress(lesson, step, List.of(), List.of(), Optional.empty(), Map.of()));
         boolean isReady = operations.state().isEmpty() && !machines.names().isEmpty();
         boolean isNew = isReady && !before.begun().contains(step);
         updateRecord(now -> now.withLesson(Optional.of(before.withCurrentStep(step, isNew))));

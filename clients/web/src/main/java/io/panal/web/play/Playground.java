@@ -1,5 +1,6 @@
 package io.panal.web.play;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.system.Interrupts;
 import io.panal.machines.Machines;
@@ -138,7 +139,7 @@ public final class Playground {
         return all().stream()
                 .filter(session -> session.key().equals(key))
                 .findFirst()
-                .orElseThrow(() -> new HttpRefusal(404, "this session does not exist; it may have ended"));
+                .orElseThrow(() -> new HttpRefusal(404, RefusalText.NO_SUCH_SESSION.format()));
     }
 
     /// Creates a teacher's session without machines.
@@ -154,12 +155,10 @@ public final class Playground {
     /// @throws HttpRefusal 400 for an invalid name; 507 if the host has no free memory or subnet
     public PlaySession add(String name, Optional<Student> student) throws IOException {
         if (name.length() > SESSION_NAME_LENGTH_MAX || name.chars().anyMatch(Character::isISOControl)) {
-            throw new HttpRefusal(
-                    400,
-                    "a session's name may have at most %d characters, in one line".formatted(SESSION_NAME_LENGTH_MAX));
+            throw new HttpRefusal(400, RefusalText.SESSION_NAME_TOO_LONG.format(SESSION_NAME_LENGTH_MAX));
         }
         if (!HostMemory.hasRoomFor(1)) {
-            throw new HttpRefusal(507, "this host is full: close a session first");
+            throw new HttpRefusal(507, RefusalText.HOST_FULL_OF_SESSIONS.format());
         }
         try {
             var now = clock.instant();

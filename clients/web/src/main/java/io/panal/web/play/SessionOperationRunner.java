@@ -1,5 +1,6 @@
 package io.panal.web.play;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.http.HttpRefusal;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -80,7 +81,7 @@ final class SessionOperationRunner {
     /// @throws HttpRefusal 409 if another operation is running
     synchronized void start(BackgroundOperation operation, BackgroundOperation retryOperation) throws HttpRefusal {
         if (!state.isEmpty()) {
-            throw new HttpRefusal(409, "this session is being changed: %s".formatted(statusMessage));
+            throw new HttpRefusal(409, RefusalText.SESSION_BUSY.format(statusMessage));
         }
         state = "making";
         statusMessage = "";

@@ -1,6 +1,7 @@
 package io.panal.web.play;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.api.reason.RefusalText;
 import io.panal.http.HttpRefusal;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
@@ -76,13 +77,9 @@ public record SessionTemplate(
     /// @param maxMachines the maximum number of machines in a session
     /// @throws HttpRefusal 400 with the first error
     SessionTemplate validate(int maxMachines) throws HttpRefusal {
-        require(
-                isName(name),
-                "a template's name may contain only lower-case letters, digits and hyphens: \"%s\"".formatted(name));
-        require(!machines.isEmpty(), "template \"%s\" has no machines".formatted(name));
-        require(
-                machines.size() <= maxMachines,
-                "template \"%s\" has more machines than a session may have".formatted(name));
+        require(isName(name), RefusalText.TEMPLATE_NAME_INVALID.format(name));
+        require(!machines.isEmpty(), RefusalText.TEMPLATE_WITHOUT_MACHINES.format(name));
+        require(machines.size() <= maxMachines, RefusalText.TEMPLATE_TOO_LARGE.format(name));
         var names = new HashSet<String>();
         for (Member member : machines) {
             require(names.add(member.name()), "two machines are called \"%s\"".formatted(member.name()));
@@ -99,7 +96,7 @@ public record SessionTemplate(
                 machines.stream().anyMatch(machine -> !machine.role().isEmpty())
                         || !services.isEmpty()
                         || !stacks.isEmpty();
-        require(!needsSwarm || managerCount() > 0, "template \"%s\" needs a manager".formatted(name));
+        require(!needsSwarm || managerCount() > 0, RefusalText.TEMPLATE_WITHOUT_MANAGER.format(name));
         return this;
     }
 

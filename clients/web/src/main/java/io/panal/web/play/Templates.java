@@ -1,5 +1,6 @@
 package io.panal.web.play;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.api.text.Utf8;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.disk.Directories;
@@ -95,7 +96,7 @@ public final class Templates {
     }
 
     /// Returns the built-in or custom playground template with this name, if any.
-    private Optional<SessionTemplate> find(String name) throws IOException {
+    public Optional<SessionTemplate> find(String name) throws IOException {
         return all().stream()
                 .map(Entry::template)
                 .filter(template -> template.name().equals(name))
@@ -121,7 +122,7 @@ public final class Templates {
             var settings = LoadSettings.builder().setLabel("template").setMaxAliasesForCollections(0);
             Object read = new Load(settings.build()).loadFromString(yaml);
             if (read == null) {
-                throw new HttpRefusal(400, "this template is empty");
+                throw new HttpRefusal(400, RefusalText.TEMPLATE_EMPTY.format());
             }
             return JsonRecords.JSON.convertValue(read, SessionTemplate.class);
         } catch (UnrecognizedPropertyException unknown) {
@@ -143,8 +144,7 @@ public final class Templates {
         // The template's name becomes a file name.
         SessionTemplate template = requested.validate(Integer.MAX_VALUE);
         if (BUILT_IN.contains(template.name())) {
-            throw new HttpRefusal(
-                    409, "the program has a template \"%s\": choose another name".formatted(template.name()));
+            throw new HttpRefusal(409, RefusalText.TEMPLATE_NAME_TAKEN.format(template.name()));
         }
         Files.createDirectories(directory);
         // JSON is YAML.

@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.AccessText;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
@@ -39,7 +40,7 @@ interface ClusterAccess {
     /// @throws HttpRefusal 403 for a read-only user
     default void requireWriteAccess(Call call) throws HttpRefusal {
         if (isReader(call)) {
-            throw new HttpRefusal(403, "you may view this cluster, but not change it");
+            throw new HttpRefusal(403, AccessText.READ_ONLY.format());
         }
     }
 }

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The HTTP endpoints behind the dashboard's pages. The playground serves the same endpoints for each session.
 record DashboardRoutes(ClusterAccess access) implements RouteGroup {
@@ -32,6 +33,12 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
     /// The maximum number of entries per category to fetch from the leader's decision log. An open dashboard polls
     /// the log every few seconds.
     private static final int CATEGORY_DECISIONS_MAX = 100;
+
+    /// Limits a sentence whose kind the page asks for.
+    private static final int SENTENCE_CHARACTERS_MAX = 4000;
+
+    /// The body of a request for a sentence's kind.
+    private record ReasonRequest(Optional<String> sentence) {}
 
     @Override
     public void register(Router router) {
@@ -46,8 +53,21 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         router.on("GET", access.path() + "/problems", this::respondWithProblems);
         router.on("GET", access.path() + "/decisions", this::respondWithDecisions);
         router.on("GET", access.path() + "/nodes/{id}/what-if", this::respondWithWhatIf);
+        router.on("POST", access.path() + "/reason", this::respondWithReason);
         new StackRoutes(access).register(router);
         new UsageRoutes(access).register(router);
+    }
+
+    /// Responds with the kind of a sentence, such as a refusal or warning that the Engine API has sent to the page.
+    private void respondWithReason(Call call) throws IOException {
+        String _ = access.identify(call);
+        String sentence = JsonRecords.read(call.exchange(), ReasonRequest.class)
+                .sentence()
+                .filter(text -> text.length() <= SENTENCE_CHARACTERS_MAX)
+                .orElseThrow(() -> new HttpRefusal(
+                        400,
+                        "\"sentence\" must be a text of at most %d characters".formatted(SENTENCE_CHARACTERS_MAX)));
+        JsonRecords.respond(call.exchange(), 200, ReasonJson.of(sentence));
     }
 
     /// Responds with the task history of the service named in the URL.

@@ -50,8 +50,8 @@ public final class DashboardServer implements Closeable {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
     /// Accepts the browsers' HTTP connections.
-    private final HttpServer server =
-            new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.SECURITY_HEADERS);
+    private final HttpServer server = new HttpServer(
+            Refusals.explain(this::respond), ClientLimits.standard(), RequestAuthenticator.SECURITY_HEADERS);
 
     /// The connection settings of the cluster that the dashboard shows.
     ///

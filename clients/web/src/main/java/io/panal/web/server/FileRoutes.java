@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -59,7 +60,7 @@ record FileRoutes(SessionAccess gate) implements RouteGroup {
     private void write(Call call) throws IOException {
         String length = call.exchange().header("Content-Length").orElse("0");
         if (length.length() > 18 || Long.parseLong(length) > MachineFiles.FILE_BYTES_MAX) {
-            throw new HttpRefusal(413, "a file may have at most %d MB".formatted(MachineFiles.FILE_BYTES_MAX >> 20));
+            throw new HttpRefusal(413, RefusalText.FILE_TOO_LARGE.format(MachineFiles.FILE_BYTES_MAX >> 20));
         }
         files(call).write(requireAbsolutePath(call), call.exchange().body());
         call.exchange().respondEmpty(204);

@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.listener.Acceptor;
 import io.panal.kernel.listener.Budget;
@@ -107,10 +108,8 @@ final class MachinePortForwarder implements Closeable {
             portBudget.evictUntilFree(maxPorts - openPorts.size() + 1L);
             free = bindIn(portRange);
         }
-        return free.orElseThrow(() -> new HttpRefusal(
-                409,
-                "this server cannot listen on any port from %d to %d: start it with other --ports"
-                        .formatted(portRange.first(), portRange.last())));
+        return free.orElseThrow(
+                () -> new HttpRefusal(409, RefusalText.NO_PORT_FOR_LINK.format(portRange.first(), portRange.last())));
     }
 
     /// Binds the next free port of the range in round-robin order; empty if all ports are taken.

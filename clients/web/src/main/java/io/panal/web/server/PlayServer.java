@@ -38,8 +38,8 @@ public final class PlayServer implements Closeable {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
     /// Accepts the browsers' HTTP connections.
-    private final HttpServer server =
-            new HttpServer(this::respond, ClientLimits.standard(), RequestAuthenticator.SECURITY_HEADERS);
+    private final HttpServer server = new HttpServer(
+            Refusals.explain(this::respond), ClientLimits.standard(), RequestAuthenticator.SECURITY_HEADERS);
     /// Makes the ports of playground machines reachable through ports of this host.
     private final MachinePortForwarder forwarder;
     /// Authorizes requests, and finds the playground session that a request addresses.

@@ -1,5 +1,7 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.AccessText;
+import io.panal.api.reason.RefusalText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
@@ -70,7 +72,8 @@ public final class ServedDashboard implements Closeable {
     private final Router signInRouter = new Router(Router::notFound);
     /// Dispatches the other requests below `/api/`.
     private final Router router = new Router(Router::notFound);
-    private final HttpServer server = new HttpServer(this::respond, LIMITS, OriginGuard.responseHeaders());
+    private final HttpServer server =
+            new HttpServer(Refusals.explain(this::respond), LIMITS, OriginGuard.responseHeaders());
 
     /// A browser whose session the daemon has just accepted.
     ///
@@ -124,7 +127,7 @@ public final class ServedDashboard implements Closeable {
             throw new HttpRefusal(refused.status(), refused.reason());
         } catch (IOException failure) {
             // The server would log any other exception, and an anonymous client can cause these by disconnecting.
-            throw new HttpRefusal(502, "the manager's daemon did not respond: " + failure.getMessage());
+            throw new HttpRefusal(502, RefusalText.MANAGER_DAEMON_SILENT.format(failure.getMessage()));
         } finally {
             openRequests.decrementAndGet();
         }
@@ -168,7 +171,8 @@ public final class ServedDashboard implements Closeable {
 
     /// Asks the daemon whose session the request's cookie is.
     private Visitor authenticate(Exchange exchange) throws IOException {
-        DaemonAddress daemon = socket.withCookie(exchange).orElseThrow(() -> new HttpRefusal(401, "sign in first"));
+        DaemonAddress daemon =
+                socket.withCookie(exchange).orElseThrow(() -> new HttpRefusal(401, AccessText.NOT_SIGNED_IN.format()));
         try (var _ = admit(authentications, exchange)) {
             return new Visitor(
                     SessionSocket.send(daemon, "GET", "/panal/session").text("UserId"), daemon);
@@ -230,7 +234,7 @@ public final class ServedDashboard implements Closeable {
             DaemonAddress manager = manager(call);
             try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
                 if (!engine.get(Operation.SESSION_INSPECT).isTrue("IsRecent")) {
-                    throw new HttpRefusal(428, "this action needs a sign-in of the last ten minutes: sign in again");
+                    throw new HttpRefusal(428, AccessText.SIGN_IN_NOT_RECENT.format());
                 }
             }
         }
@@ -239,8 +243,7 @@ public final class ServedDashboard implements Closeable {
         public void requireDeployRight(Call call, String stack) throws IOException {
             OwnRights rights = OwnRights.read(manager(call));
             if (!rights.canDeploy(stack)) {
-                throw new HttpRefusal(
-                        403, "user %s may not deploy stack %s: ask an administrator".formatted(rights.user(), stack));
+                throw new HttpRefusal(403, AccessText.MAY_NOT_DEPLOY.format(rights.user(), stack));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.session.ClientSession;
@@ -68,9 +69,7 @@ final class StackRoutes implements RouteGroup {
             var file = new EditedComposeFile(
                     stack.name(), Objects.requireNonNullElse(text, ""), Objects.requireNonNullElse(variables, ""));
             if (file.text().length() + file.variables().length() > FILE_LENGTH_MAX) {
-                throw new HttpRefusal(
-                        413,
-                        "the page takes %d characters at most: use `panal stack deploy`".formatted(FILE_LENGTH_MAX));
+                throw new HttpRefusal(413, RefusalText.FILE_TOO_LONG_FOR_PAGE.format(FILE_LENGTH_MAX));
             }
             return new StackEditing.Change(
                     file,
@@ -206,7 +205,7 @@ final class StackRoutes implements RouteGroup {
     }
 
     private static HttpRefusal overtaken(StackKey stack) {
-        return new HttpRefusal(409, "somebody has changed stack %s meanwhile: review it again".formatted(stack.name()));
+        return new HttpRefusal(409, RefusalText.STACK_CHANGED_MEANWHILE.format(stack.name()));
     }
 
     /// Responds with the changes that deploying the submitted compose file would make, without deploying.
@@ -285,8 +284,7 @@ final class StackRoutes implements RouteGroup {
 
     private static String requireStackName(String name) throws HttpRefusal {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}")) {
-            throw new HttpRefusal(
-                    400, "a stack's name may contain only letters, digits, hyphens and underscores: " + name);
+            throw new HttpRefusal(400, RefusalText.INVALID_STACK_NAME.format(name));
         }
         return name;
     }
@@ -310,8 +308,7 @@ final class StackRoutes implements RouteGroup {
     /// Throws HTTP 409 while a deployment of the stack is still submitting changes.
     private void refuseIfChanging(StackKey stack) throws HttpRefusal {
         if (find(stack).filter(Deployment::isChanging).isPresent()) {
-            throw new HttpRefusal(
-                    409, "stack %s is being deployed right now: try again in a moment".formatted(stack.name()));
+            throw new HttpRefusal(409, RefusalText.STACK_BEING_DEPLOYED.format(stack.name()));
         }
     }
 

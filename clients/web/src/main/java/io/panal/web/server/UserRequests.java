@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.http.Call;
 import io.panal.http.Endpoint;
 import io.panal.http.HttpRefusal;
@@ -92,8 +93,7 @@ final class UserRequests {
     /// Counts logs against the user's limit until the result is closed, or fails with 429.
     private static Closeable reserveLogs(Account account, int count) throws HttpRefusal {
         if (!account.logPermits.tryAcquire(count)) {
-            throw new HttpRefusal(
-                    429, "you can read at most %d logs at once: close some of them".formatted(MergedLogs.SOURCES_MAX));
+            throw new HttpRefusal(429, RefusalText.TOO_MANY_LOGS.format(MergedLogs.SOURCES_MAX));
         }
         return () -> account.logPermits.release(count);
     }

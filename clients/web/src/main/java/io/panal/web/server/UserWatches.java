@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
@@ -81,11 +82,11 @@ final class UserWatches {
     /// Adds a page to its user's watch, and starts the watch for the first page.
     private synchronized SharedWatch join(Audience audience, DaemonAddress session) throws HttpRefusal {
         if (!watches.containsKey(audience) && watches.size() >= USERS_MAX) {
-            throw new HttpRefusal(429, "%d users have this dashboard open: try again later".formatted(USERS_MAX));
+            throw new HttpRefusal(429, RefusalText.TOO_MANY_VISITORS.format(USERS_MAX));
         }
         SharedWatch shared = watches.computeIfAbsent(audience, _ -> SharedWatch.start());
         if (shared.sessions().size() >= PAGES_PER_USER_MAX) {
-            throw new HttpRefusal(429, "you have %d pages open: close some of them".formatted(PAGES_PER_USER_MAX));
+            throw new HttpRefusal(429, RefusalText.TOO_MANY_PAGES.format(PAGES_PER_USER_MAX));
         }
         shared.sessions().addFirst(session);
         return shared;

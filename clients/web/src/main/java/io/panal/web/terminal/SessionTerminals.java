@@ -1,5 +1,6 @@
 package io.panal.web.terminal;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.http.HttpRefusal;
 import java.io.Closeable;
 import java.io.IOException;
@@ -62,9 +63,7 @@ public final class SessionTerminals implements Closeable {
         try (program) {
             program.abort();
         }
-        return find(name)
-                .orElseThrow(
-                        () -> new HttpRefusal(409, "%d terminals are open: close some first".formatted(TERMINALS_MAX)));
+        return find(name).orElseThrow(() -> new HttpRefusal(409, RefusalText.TOO_MANY_TERMINALS.format(TERMINALS_MAX)));
     }
 
     /// Removes a terminal from the registry after the terminal's program has exited.

@@ -152,6 +152,26 @@ class DashboardServerTest {
     }
 
     @Test
+    void aRefusalHasItsKind() throws Exception {
+        startServer(true);
+
+        assertThat(sendRequest("DELETE", "/api/cluster/stacks/web").body())
+                .contains("\"message\":\"you may view", "\"reason\":{\"Kind\":\"READ_ONLY\"}");
+    }
+
+    @Test
+    void thePageLearnsTheKindOfAnEnginesSentence() throws Exception {
+        startServer(true);
+        var request = HttpRequest.newBuilder(URI.create(url + "/api/cluster/reason"))
+                .header("Authorization", "Bearer " + token)
+                .POST(HttpRequest.BodyPublishers.ofString("{\"sentence\": \"user ana not found\"}"));
+
+        assertThat(browser.send(request.build(), BodyHandlers.ofString()).body())
+                .isEqualTo("{\"Kind\":\"USER_NOT_FOUND\",\"Values\":[{\"Text\":\"ana\"}]}");
+        assertThat(sendRequest("POST", "/api/cluster/reason").statusCode()).isEqualTo(400);
+    }
+
+    @Test
     void aCrossOriginRequestIsRejected() throws Exception {
         startServer(false);
 

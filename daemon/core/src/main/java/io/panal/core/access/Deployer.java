@@ -19,6 +19,7 @@ import io.panal.api.model.User;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.AccessText;
 import io.panal.api.text.Printable;
 import io.panal.api.text.StackPatterns;
 import io.panal.core.expansion.ExpansionBudget;
@@ -93,14 +94,13 @@ public final class Deployer {
 
     /// Returns the denial message for a feature that only an administrator may use.
     String adminOnlyMessage(String feature) {
-        return "user %s may not use %s: only an administrator may".formatted(user.name(), Printable.line(feature, 300));
+        return AccessText.NEEDS_ADMINISTRATOR.format(user.name(), Printable.line(feature, 300));
     }
 
     /// Returns a denial message that names the `panal user update` option with which an administrator can grant
     /// the right.
     String missingGrantMessage(String feature, String option) {
-        return "user %1$s may not use %2$s: an administrator can grant it with `panal user update %1$s %3$s`"
-                .formatted(user.name(), Printable.line(feature, 300), Printable.line(option, 300));
+        return AccessText.NEEDS_GRANT.format(user.name(), Printable.line(feature, 300), Printable.line(option, 300));
     }
 
     /// Returns a denial unless this user may deploy to the stack.
@@ -114,7 +114,8 @@ public final class Deployer {
                 stack.isEmpty()
                         ? adminOnlyMessage("an object without the label " + Deployment.STACK)
                                 + ". Add `--label %s=STACK`, as `stack deploy` does".formatted(Deployment.STACK)
-                        : missingGrantMessage("the role deploy in stack " + stack, "--deploy " + stack));
+                        : missingGrantMessage(
+                                AccessText.USE_OF_ROLE.format(stack), AccessText.GRANT_DEPLOY.format(stack)));
     }
 
     /// Returns a denial unless this user may change, remove or exec into an existing object.
@@ -126,8 +127,8 @@ public final class Deployer {
         return refusalOfStack(stack).or(() -> switch (object) {
             case Service service ->
                 findExcess(service)
-                        .map(reason -> "service %s already has more than this user may give it: %s"
-                                .formatted(service.spec().name(), reason));
+                        .map(reason -> AccessText.SERVICE_EXCEEDS_RIGHTS.format(
+                                service.spec().name(), reason));
             case Task task -> refusalOfTask(task, new ServiceRights(this, view, stack));
             case Volume volume
             when !ownsVolume(volume.name()) ->
@@ -318,7 +319,8 @@ public final class Deployer {
                                 || refusalToUse(volume).isEmpty())
                 .isPresent();
         if (!mayRead) {
-            return Optional.of(missingGrantMessage("the data of volume " + source, "--copy-from STACK"));
+            return Optional.of(
+                    missingGrantMessage(AccessText.USE_OF_DATA.format(source), AccessText.GRANT_COPY_FROM.format()));
         }
         if (unclaimed.isKnown(name)
                 || !ownsVolume(name)

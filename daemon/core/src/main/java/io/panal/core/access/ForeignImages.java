@@ -7,6 +7,7 @@ import io.panal.api.model.StackRecord;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TaskStatus;
 import io.panal.api.model.User;
+import io.panal.api.reason.AccessText;
 import io.panal.api.text.ImageNames;
 import io.panal.api.text.StackImageNames;
 import io.panal.core.store.StackHistory;
@@ -75,7 +76,8 @@ public final class ForeignImages {
                         && promotedFrom(task).equals(source));
         return isKnown
                 ? Optional.empty()
-                : Optional.of(deployer.missingGrantMessage("an image of stack " + source, "--deploy " + source));
+                : Optional.of(deployer.missingGrantMessage(
+                        AccessText.USE_OF_IMAGE.format(source), AccessText.GRANT_DEPLOY.format(source)));
     }
 
     /// Returns the stack from which a task's image was promoted; empty for other images.

@@ -5,6 +5,7 @@ import io.panal.api.model.FileTemplate;
 import io.panal.api.model.Id;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Settings;
+import io.panal.api.reason.AccessText;
 import io.panal.api.request.Operation;
 import io.panal.api.setting.Grant;
 import io.panal.core.store.View;
@@ -81,8 +82,8 @@ public record GrantChecks(Deployer deployer, String stack) {
         return labels.keySet().stream()
                 .filter(Settings::isReserved)
                 .flatMap(key -> Settings.definition(key).stream())
-                .flatMap(label ->
-                        label.access().grants().stream().map(grant -> new FeatureUse(grant, "the label " + label)));
+                .flatMap(label -> label.access().grants().stream()
+                        .map(grant -> new FeatureUse(grant, AccessText.USE_OF_LABEL.format(label))));
     }
 
     /// Reports each string that contains `{{` as needing the permission for templates.
@@ -90,7 +91,7 @@ public record GrantChecks(Deployer deployer, String stack) {
     /// @param field the spec field's name, for the denial message
     private static Stream<FeatureUse> findTemplates(String field, Stream<String> texts) {
         return texts.filter(text -> text.contains("{{"))
-                .map(_ -> new FeatureUse(Grant.TEMPLATES, "a template in " + field));
+                .map(_ -> new FeatureUse(Grant.TEMPLATES, AccessText.USE_OF_TEMPLATE.format(field)));
     }
 
     /// Returns the restricted features that a secret or config uses, for the permission check. A template needs
@@ -119,6 +120,9 @@ public record GrantChecks(Deployer deployer, String stack) {
         return refused.stream()
                 .findFirst()
                 .map(use -> deployer.missingGrantMessage(
-                        use.description(), missing.equals(Grant.BUILD.word()) ? "--build" : "--grant " + missing));
+                        use.description(),
+                        missing.equals(Grant.BUILD.word())
+                                ? AccessText.GRANT_BUILD.format()
+                                : AccessText.GRANT_FEATURE.format(missing)));
     }
 }

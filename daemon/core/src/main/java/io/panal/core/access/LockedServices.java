@@ -2,6 +2,7 @@ package io.panal.core.access;
 
 import io.panal.api.model.Service;
 import io.panal.api.model.User;
+import io.panal.api.reason.AccessText;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Map;
@@ -40,11 +41,10 @@ public final class LockedServices {
                 .filter(service ->
                         PrivilegedServices.findPrivilege(service.spec(), view).isEmpty())
                 .limit(WARNINGS_MAX)
-                .map(service -> "user %s cannot change or roll back service %s, because %s"
-                        .formatted(
-                                user.name(),
-                                service.spec().name(),
-                                deployer.findExcess(service).orElseThrow()))
+                .map(service -> AccessText.SERVICE_LOCKED.format(
+                        user.name(),
+                        service.spec().name(),
+                        deployer.findExcess(service).orElseThrow()))
                 .toList();
     }
 

@@ -2,6 +2,7 @@ package io.panal.core.access;
 
 import io.panal.api.model.Secret;
 import io.panal.api.model.StackRecord;
+import io.panal.api.reason.AccessText;
 import io.panal.core.store.StackHistory;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,6 @@ public final class RevivedSecrets {
                 .findFirst()
                 .map(spec -> deployer.missingGrantMessage(
                         "the administrator's pruned secret %s, which release %d needs".formatted(spec.name(), release),
-                        "--secrets " + spec.name()));
+                        AccessText.GRANT_SECRETS.format(spec.name())));
     }
 }

@@ -17,6 +17,7 @@ import io.panal.api.model.TaskExtensions;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.User;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.AccessText;
 import io.panal.api.setting.LabelPlace;
 import io.panal.api.setting.Setting;
 import io.panal.core.store.View;
@@ -162,13 +163,13 @@ record ServiceRights(Deployer deployer, View view, String stack) {
     /// Returns a denial unless a backup repository is granted to the user. A repository defined by a stack's
     /// secret is always denied, because a deployer could point it to a host directory.
     private Optional<String> refusalOfRepository(String name) {
-        String field = "repository %s in the label %s".formatted(name, Label.BACKUP_TO);
+        String field = AccessText.USE_OF_REPOSITORY.format(name, Label.BACKUP_TO);
         if (candidateSecrets(name).anyMatch(secret -> !Stacks.of(secret, view).isEmpty())) {
             return Optional.of(deployer.adminOnlyMessage("a stack's secret as " + field));
         }
         return grants().repositories().contains(name)
                 ? Optional.empty()
-                : Optional.of(deployer.missingGrantMessage(field, "--backup-to " + name));
+                : Optional.of(deployer.missingGrantMessage(field, AccessText.GRANT_BACKUP_TO.format(name)));
     }
 
     /// Returns the secrets that a name in a label may refer to: `STACK_NAME` and `NAME`. Both matter, because the
@@ -182,8 +183,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
         String name = secret.spec().name();
         return deployer.owns(secret) || grants().secrets().contains(name)
                 ? Optional.empty()
-                : Optional.of(
-                        deployer.missingGrantMessage("secret %s in %s".formatted(name, field), "--secrets " + name));
+                : Optional.of(deployer.missingGrantMessage(
+                        AccessText.USE_OF_SECRET.format(name, field), AccessText.GRANT_SECRETS.format(name)));
     }
 
     /// Returns a denial unless the target is a swarm network that belongs to the user's stacks, or is granted to
@@ -192,14 +193,14 @@ record ServiceRights(Deployer deployer, View view, String stack) {
         Optional<Network> found =
                 view.networks().find(new Id<>(requested.target())).or(() -> view.networkNamed(requested.target()));
         String name = found.map(network -> network.spec().name()).orElse(requested.target());
-        String field = "network %s in Networks".formatted(name);
+        String field = AccessText.USE_OF_NETWORK.format(name);
         if (found.filter(network -> !network.isNodeLocal() && !network.isPredefined())
                 .isEmpty()) {
             return Optional.of(deployer.adminOnlyMessage(field));
         }
         return deployer.owns(found.get()) || grants().networks().contains(name)
                 ? Optional.empty()
-                : Optional.of(deployer.missingGrantMessage(field, "--networks " + name));
+                : Optional.of(deployer.missingGrantMessage(field, AccessText.GRANT_NETWORKS.format(name)));
     }
 
     /// Returns a denial if a network attachment has driver options or a forbidden alias.
@@ -233,7 +234,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
         return grants().ports().contains(number)
                 ? Optional.empty()
                 : Optional.of(deployer.missingGrantMessage(
-                        "port %s in EndpointSpec.Ports".formatted(number), "--ports " + number));
+                        AccessText.USE_OF_PORT.format(number), AccessText.GRANT_PORTS.format(number)));
     }
 
     private static boolean isTraefikLabel(String label) {
@@ -278,9 +279,9 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .filter(host -> !host.equals(Route.ANY_HOST) && !grants().allowsHost(host))
                 .findFirst()
                 .map(host -> deployer.missingGrantMessage(
-                        "the host name %s in %s"
-                                .formatted(host, claim.isOfTraefik() ? "Traefik's labels" : "the label " + Label.HTTPS),
-                        "--names '%s'".formatted(host)))
+                        AccessText.USE_OF_HOST.format(
+                                host, claim.isOfTraefik() ? "Traefik's labels" : "the label " + Label.HTTPS),
+                        AccessText.GRANT_NAMES.format(host)))
                 .or(() -> firstRefusal(
                         Settings.SERVICE_SECRETS.stream(),
                         label -> firstRefusal(

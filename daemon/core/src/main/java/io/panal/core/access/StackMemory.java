@@ -3,6 +3,7 @@ package io.panal.core.access;
 import io.panal.api.model.Node;
 import io.panal.api.model.Service;
 import io.panal.api.model.User;
+import io.panal.api.reason.AccessText;
 import io.panal.api.text.Sizes;
 import io.panal.api.text.StackPatterns;
 import io.panal.core.store.Footprint;
@@ -117,14 +118,11 @@ public record StackMemory(long stateBytes, long shareBytes) {
         boolean isOverdrawn =
                 next.objectBytes() > shareBytes && next.retainedBytes() > RETAINED_FACTOR_MAX * next.requestedBytes();
         if (isStackFull && (asksForMore || (pilesUp && (isOverdrawn || isExhausted(after))))) {
-            return Optional.of(
-                    "stack %s would take %s of a manager's memory, and its share is %s: remove services, secrets or configs, or ask an administrator for a larger PANAL_DAEMON_HEAP on all managers"
-                            .formatted(stack, Sizes.decimal(next.objectBytes()), Sizes.decimal(objectBytes())));
+            return Optional.of(AccessText.STACK_SHARE_EXCEEDED.format(
+                    stack, Sizes.decimal(next.objectBytes()), Sizes.decimal(objectBytes())));
         }
         return asksForMore && isExhausted(after)
-                ? Optional.of(
-                        "the swarm's objects fill the %s of a manager's memory that they may take: ask an administrator to remove some, or for a larger PANAL_DAEMON_HEAP on all managers"
-                                .formatted(Sizes.decimal(stateBytes)))
+                ? Optional.of(AccessText.STATE_SHARE_EXCEEDED.format(Sizes.decimal(stateBytes)))
                 : Optional.empty();
     }
 }

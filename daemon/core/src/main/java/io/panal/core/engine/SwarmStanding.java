@@ -2,6 +2,7 @@ package io.panal.core.engine;
 
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
+import io.panal.api.reason.RefusalText;
 import java.util.Optional;
 
 /// The swarm role and state of the node that handles an API request.
@@ -29,15 +30,9 @@ public sealed interface SwarmStanding {
     /// Returns Docker's error message for a cluster request that this node cannot serve; empty on a manager.
     default Optional<String> refusal() {
         return switch (this) {
-            case Outside _ ->
-                Optional.of("This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" "
-                        + "to connect this node to swarm and try again.");
-            case Worker _ ->
-                Optional.of("This node is not a swarm manager. Worker nodes can't be used to view or modify cluster "
-                        + "state. Please run this command on a manager node or promote the current node to a manager.");
-            case Locked _ ->
-                Optional.of("Swarm is encrypted and needs to be unlocked before it can be used. "
-                        + "Please use \"docker swarm unlock\" to unlock it.");
+            case Outside _ -> Optional.of(RefusalText.NODE_OUTSIDE_SWARM.format());
+            case Worker _ -> Optional.of(RefusalText.NODE_IS_WORKER.format());
+            case Locked _ -> Optional.of(RefusalText.SWARM_IS_LOCKED.format());
             case Unusable(String reason) -> Optional.of(reason);
             case Manager _ -> Optional.empty();
         };

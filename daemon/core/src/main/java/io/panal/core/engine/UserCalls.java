@@ -7,6 +7,7 @@ import io.panal.api.model.Credential;
 import io.panal.api.model.Id;
 import io.panal.api.model.Meta;
 import io.panal.api.model.User;
+import io.panal.api.reason.AccessText;
 import io.panal.api.request.ApiRefusal;
 import io.panal.api.request.ServiceRules;
 import io.panal.api.setting.Grant;
@@ -18,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -82,8 +84,7 @@ public final class UserCalls {
 
     /// Validates a new user's name, rights and key, and returns the command for the leader.
     static ApiResult create(RequestContext context, String name) {
-        requireAllMatch(
-                List.of(name), "[a-z0-9][a-z0-9_.-]{0,63}", "name for a user: use lower-case letters, digits and _.-");
+        requireAllMatch(List.of(name), "[a-z0-9][a-z0-9_.-]{0,63}", AccessText.INVALID_USER_NAME::format);
         return submitUser(parseUser(context, new Id<>(context.freshName().get()), Meta.UNSTAMPED, name), 0);
     }
 
@@ -138,27 +139,22 @@ public final class UserCalls {
     public static void validateRights(User.Rights rights) {
         User.Grants grants = rights.grants();
         Stream.of(rights.view(), rights.deploy(), grants.sources())
-                .forEach(names -> requireAllMatch(names, StackPatterns.SYNTAX, "name of a stack, or its start with *"));
+                .forEach(names ->
+                        requireAllMatch(names, StackPatterns.SYNTAX, AccessText.INVALID_STACK_PATTERN::format));
         Stream.of(grants.networks(), grants.secrets(), grants.repositories())
-                .forEach(names -> requireAllMatch(names, NAME_PATTERN, "name of a network or a secret"));
-        requireAllMatch(
-                grants.names(),
-                "(\\*\\.)?[a-z0-9][a-z0-9.-]{0,252}",
-                "host name, such as shop.example.com or *.example.com");
-        requireAllMatch(grants.ports(), "[1-9][0-9]{0,3}|[1-6][0-9]{4}", "port");
+                .forEach(names -> requireAllMatch(names, NAME_PATTERN, AccessText.INVALID_OBJECT_NAME::format));
+        requireAllMatch(grants.names(), "(\\*\\.)?[a-z0-9][a-z0-9.-]{0,252}", AccessText.INVALID_HOST_PATTERN::format);
+        requireAllMatch(grants.ports(), "[1-9][0-9]{0,3}|[1-6][0-9]{4}", AccessText.INVALID_GRANTED_PORT::format);
         if (rights.nanoCpus() < 0 || rights.memoryBytes() < 0) {
-            throw new ApiRefusal(400, "a quota cannot be negative: write 0 for none");
+            throw new ApiRefusal(400, AccessText.NEGATIVE_QUOTA.format());
         }
         if (rights.memoryBytes() > 0 && rights.memoryBytes() < ServiceRules.MEMORY_BYTES_MIN) {
-            throw new ApiRefusal(
-                    400,
-                    "no task fits into a quota of %d bytes: write at least 4M, with a unit"
-                            .formatted(rights.memoryBytes()));
+            throw new ApiRefusal(400, AccessText.QUOTA_TOO_SMALL.format(rights.memoryBytes()));
         }
         requireAllMatch(
                 grants.features().orElse(List.of()),
                 String.join("|", Grant.words()),
-                "grant: choose from " + String.join(", ", Grant.words()));
+                word -> AccessText.INVALID_GRANT.format(word, String.join(", ", Grant.words())));
     }
 
     /// Validates a requested key. Only a user without a key needs no expiry time.
@@ -169,18 +165,18 @@ public final class UserCalls {
         if (key.expiresAt() == null) {
             throw new ApiRefusal(400, "a user needs a Key that expires");
         }
-        requireAllMatch(List.of(key.fingerprint()), "[0-9a-f]{64}", "fingerprint");
+        requireAllMatch(List.of(key.fingerprint()), "[0-9a-f]{64}", AccessText.INVALID_FINGERPRINT::format);
         return key;
     }
 
     /// Throws a 400 error if a list is too long, or any value does not match the regular expression.
-    private static void requireAllMatch(List<String> values, String pattern, String description) {
+    private static void requireAllMatch(List<String> values, String pattern, UnaryOperator<String> describeError) {
         if (values.size() > LIST_ENTRIES_MAX) {
-            throw new ApiRefusal(400, "a user's lists have at most %d entries".formatted(LIST_ENTRIES_MAX));
+            throw new ApiRefusal(400, AccessText.LISTS_TOO_LONG.format(LIST_ENTRIES_MAX));
         }
         for (String value : values) {
             if (value == null || !value.matches(pattern)) {
-                throw new ApiRefusal(400, "\"%s\" is no %s".formatted(value, description));
+                throw new ApiRefusal(400, describeError.apply(String.valueOf(value)));
             }
         }
     }

@@ -14,6 +14,7 @@ import io.panal.api.model.Stored;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
 import io.panal.api.reason.CommonText;
+import io.panal.api.reason.LabelText;
 import io.panal.api.reason.Reason;
 import io.panal.api.reason.ServiceText;
 import io.panal.api.setting.LabelError;
@@ -90,7 +91,7 @@ final class LabelProblems {
                 && VolumeSettings.of(use.labels()).schedule().isPresent()
                 && VolumeClaims.pinnedTo(use.name(), user, view).stream()
                         .anyMatch(task -> task.status().containerStatus().isPresent());
-        String reason = "only a pinned volume is backed up, and a node has this one with driver options";
+        String reason = LabelText.BACKUP_OF_DRIVER_VOLUME.format();
         return isUnsaved
                 ? Optional.of(new LabelError("volume " + use.name(), Label.BACKUP_SCHEDULE.key(), reason))
                 : Optional.empty();
@@ -104,7 +105,7 @@ final class LabelProblems {
             case Config config -> "config " + config.spec().name();
             case Network network -> "network " + network.spec().name();
             case Node node -> "node " + node.hostname();
-            case Stored<?> _ -> "the swarm";
+            case Stored<?> _ -> LabelText.PLACE_SWARM.format();
         };
         Reason cause = switch (object) {
             case Service service -> CommonText.OF_SERVICE.with(service.spec().name(), error.message());

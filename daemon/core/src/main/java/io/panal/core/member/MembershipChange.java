@@ -2,6 +2,7 @@ package io.panal.core.member;
 
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
+import io.panal.api.reason.MembershipText;
 import io.panal.core.Actor;
 import java.time.Duration;
 import java.time.Instant;
@@ -111,7 +112,9 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
                     case MembersListed(List<MemberId> members) -> onMembersListed(members);
                     case Done _ -> new ListMembers();
                     case PauseEnded _ ->
-                        now.isBefore(deadline) ? new ListMembers() : new End(new Failed("the change took too long"));
+                        now.isBefore(deadline)
+                                ? new ListMembers()
+                                : new End(new Failed(MembershipText.CHANGE_TOO_SLOW.format()));
                     case NotLeader _, KeyMissing _ -> new End(event);
                     case Failed _ -> now.isBefore(deadline) ? new Pause(RETRY_DELAY) : new End(event);
                 });
@@ -128,13 +131,15 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
             return new End(new Done());
         }
         if (!obsolete.containsAll(ofNode)) {
-            return new End(new Failed("the node has joined again since"));
+            return new End(new Failed(MembershipText.JOINED_AGAIN.format()));
         }
         // Removes an earlier membership first, because the log can undo only one change at a time.
         List<MemberId> desired = ofNode.isEmpty()
                 ? Stream.concat(members.stream(), joiner.stream()).toList()
                 : members.stream().filter(member -> !obsolete.contains(member)).toList();
         // A log without members could never have a leader again.
-        return desired.isEmpty() ? new End(new Failed("it is the log's last member")) : new Replace(members, desired);
+        return desired.isEmpty()
+                ? new End(new Failed(MembershipText.LAST_MEMBER.format()))
+                : new Replace(members, desired);
     }
 }

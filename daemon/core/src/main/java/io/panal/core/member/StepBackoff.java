@@ -1,6 +1,7 @@
 package io.panal.core.member;
 
 import io.panal.api.model.Membership;
+import io.panal.api.reason.MembershipText;
 import io.panal.core.member.MembershipAction.Step;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,7 +72,6 @@ public final class StepBackoff {
     public Optional<String> lastingFailure(Step step, Instant now) {
         return Optional.ofNullable(failures.get(step))
                 .filter(failure -> !failure.since().plus(REPORT_DELAY).isAfter(now))
-                .map(failure ->
-                        "this node cannot %s, and keeps trying: %s".formatted(step.description(), failure.reason()));
+                .map(failure -> MembershipText.STEP_KEEPS_FAILING.format(step.description(), failure.reason()));
     }
 }

@@ -8,6 +8,7 @@ import io.panal.api.model.Route;
 import io.panal.api.model.RouteClaim;
 import io.panal.api.model.Service;
 import io.panal.api.model.TaskState;
+import io.panal.api.reason.LabelText;
 import io.panal.api.reason.RouteText;
 import io.panal.api.route.CertificateSource;
 import io.panal.api.route.RouteResolver;
@@ -63,7 +64,7 @@ public final class RouteStatuses {
                         .isEmpty())
                 .findFirst()
                 .map(name -> view.serviceNamed(name).isPresent()
-                        ? "clients get 503, because the auth service %s has no ready task".formatted(name)
+                        ? LabelText.AUTH_SERVICE_DOWN.format(name)
                         : claim.problem());
     }
 

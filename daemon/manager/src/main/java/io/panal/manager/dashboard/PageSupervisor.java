@@ -4,6 +4,7 @@ import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.api.model.Dashboard;
+import io.panal.api.reason.RuntimeText;
 import io.panal.api.text.Printable;
 import io.panal.http.HttpServer;
 import io.panal.http.SocketGroup;
@@ -110,8 +111,8 @@ final class PageSupervisor {
         if (isStopped || recent.count() < CRASH_LOOP_FAILURES || isStable()) {
             return Optional.empty();
         }
-        return Optional.of("the dashboard's process %s: %s"
-                .formatted(isVerified ? "keeps failing" : "cannot start", recent.reason()));
+        return Optional.of((isVerified ? RuntimeText.DASHBOARD_KEEPS_FAILING : RuntimeText.DASHBOARD_CANNOT_START)
+                .format(recent.reason()));
     }
 
     private boolean isStable() {

@@ -1,5 +1,6 @@
 package io.panal.manager.runtime;
 
+import io.panal.api.reason.MembershipText;
 import io.panal.consensus.log.DamagedLogException;
 import io.panal.consensus.log.DiskFullException;
 import java.io.IOException;
@@ -26,16 +27,12 @@ public record Halt(Cause cause, String reason, boolean alone) {
         return switch (failed) {
             case DiskFullException _ -> new Halt(Cause.FULL_DISK, what, false);
             case DamagedLogException _ -> new Halt(Cause.DAMAGE, repairInstructions(what), false);
-            default -> new Halt(Cause.OTHER, "This manager cannot start, and keeps trying: " + what, false);
+            default -> new Halt(Cause.OTHER, MembershipText.MANAGER_CANNOT_START.format(what), false);
         };
     }
 
     /// Builds the message that explains to an operator how to recover from a corrupt Raft log.
     private static String repairInstructions(String damage) {
-        return """
-            This manager's copy of the swarm is unusable: %s. Containers keep running. If the other managers have a \
-            quorum, this one fetches the state from them by itself. If they have none, run "docker swarm init \
-            --force-new-cluster" on an undamaged manager. If there is no other manager, restore a backup; \
-            without one, run "docker swarm leave --force" here, which removes the swarm and its tasks.""".formatted(damage);
+        return MembershipText.MANAGER_LOG_UNUSABLE.format(damage);
     }
 }

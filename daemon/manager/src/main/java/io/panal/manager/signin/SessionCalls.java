@@ -10,6 +10,8 @@ import io.panal.api.model.Dashboard;
 import io.panal.api.model.IdentityProvider;
 import io.panal.api.model.User;
 import io.panal.api.model.UserCredentials;
+import io.panal.api.reason.AccessText;
+import io.panal.api.text.Printable;
 import io.panal.core.manager.control.CredentialChange;
 import io.panal.core.manager.control.CredentialControl;
 import io.panal.core.store.View;
@@ -91,7 +93,7 @@ public record SessionCalls(Sessions sessions, AnonymousBudget anonymous) {
         }
         User user = view.signIns().userWithCredential(hash).orElseThrow();
         if (!body.path("UserId").stringValue(user.id().value()).equals(user.id().value())) {
-            throw new HttpRefusal(403, "this link is for another user");
+            throw new HttpRefusal(403, AccessText.LINK_OF_OTHER_USER.format());
         }
         sessions.open(call, user, new CredentialChange.Proof.OfLink(hash), view);
     }
@@ -198,10 +200,7 @@ public record SessionCalls(Sessions sessions, AnonymousBudget anonymous) {
         List<Summary> before = summarize(user, view);
         for (String id : ids) {
             if (before.stream().noneMatch(credential -> credential.id().equals(id))) {
-                throw new HttpRefusal(
-                        404,
-                        "user %1$s has no credential %2$.64s: see `panal user credentials %1$s`"
-                                .formatted(user.name(), id));
+                throw new HttpRefusal(404, AccessText.NO_CREDENTIAL.format(user.name(), Printable.line(id, 64)));
             }
         }
         CredentialChange change =
@@ -230,6 +229,6 @@ public record SessionCalls(Sessions sessions, AnonymousBudget anonymous) {
 
     private static User requireUser(Call call, View view) throws HttpRefusal {
         return view.userNamed(call.name("name"))
-                .orElseThrow(() -> new HttpRefusal(404, "user %s not found".formatted(call.name("name"))));
+                .orElseThrow(() -> new HttpRefusal(404, AccessText.USER_NOT_FOUND.format(call.name("name"))));
     }
 }

@@ -5,6 +5,7 @@ import io.panal.api.codec.Codec;
 import io.panal.api.model.Credential.BrowserSession;
 import io.panal.api.model.Dashboard;
 import io.panal.api.model.User;
+import io.panal.api.reason.AccessText;
 import io.panal.core.engine.ApiResult;
 import io.panal.core.engine.ChangedFields;
 import io.panal.core.manager.control.Command;
@@ -72,7 +73,7 @@ public final class Sessions {
                 .signIns()
                 .credentialsOf(user.id())
                 .find(BrowserSession.class, hash)
-                .orElseThrow(() -> new HttpRefusal(401, "this session has ended: sign in again"));
+                .orElseThrow(() -> new HttpRefusal(401, AccessText.SIGN_IN_ENDED.format()));
         Caller.current().recordSignIn(user, session);
         respond(call, Map.of("Token", token, "ExpiresAt", session.expiresAt(), "User", user.name()));
         return session;
@@ -89,9 +90,7 @@ public final class Sessions {
         if ((isSignIn || Caller.isLimited())
                 && !isRevocation
                 && !additions.tryAcquire(user.id().value())) {
-            throw new HttpRefusal(
-                    429,
-                    "user %s has made too many links, sessions or keys: try again in a minute".formatted(user.name()));
+            throw new HttpRefusal(429, AccessText.TOO_MANY_CREDENTIALS.format(user.name()));
         }
         Caller.current().recordSubmission(new ChangedFields(user.name(), "", ids));
         return submit(new Command.ChangeCredentials(user.id(), change), isSignIn);

@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
+import io.panal.api.reason.RuntimeText;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.containers.store.ImageStore;
@@ -179,14 +180,12 @@ public final class SharedImages implements AutoCloseable {
     public Optional<String> problem() {
         return membership
                 .filter(now -> store.isPresent() && now.server().isEmpty())
-                .map(_ ->
-                        "other nodes cannot fetch images and volumes from this node, because port %d/tcp was in use when it started; now %s has it: free it or set swarm-transfer-port in Panal's daemon.json, then restart Panal"
-                                .formatted(
-                                        port,
-                                        PortOwners.HERE
-                                                .find("tcp", port)
-                                                .map(PortOwners.Owner::description)
-                                                .orElse("no program")));
+                .map(_ -> RuntimeText.TRANSFER_PORT_TAKEN.format(
+                        port,
+                        PortOwners.HERE
+                                .find("tcp", port)
+                                .map(PortOwners.Owner::description)
+                                .orElse("no program")));
     }
 
     /// Returns an instance that serves nothing, for a host without an image store.

@@ -1,6 +1,7 @@
 package io.panal.node.swarm;
 
 import io.panal.api.model.Membership;
+import io.panal.api.reason.MembershipText;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.log.LogDiskSpace;
 import io.panal.core.engine.SwarmStanding;
@@ -83,12 +84,12 @@ final class MembershipInfo {
     /// change is progressing normally.
     static Optional<String> describeRoleChange(SwarmMembership.Status status) {
         if (status.next() == Wait.DISMISSAL) {
-            return Optional.of("the demotion waits for the leader's order to erase the log");
+            return Optional.of(MembershipText.DEMOTION_AWAITS_ORDER.format());
         }
         return status.facts()
                 .flatMap(NodeFacts::orders)
                 .filter(orders -> orders.phase() == Membership.Phase.JOINING)
-                .map(_ -> "the promotion waits until this node has received the log");
+                .map(_ -> MembershipText.PROMOTION_AWAITS_LOG.format());
     }
 
     /// Returns a message for the operator on why the node is blocked, and how to fix the cause; empty without a
@@ -96,60 +97,46 @@ final class MembershipInfo {
     ///
     /// The leader stores the message, so the text changes only with the cause.
     static String describeProblem(Wait wait, ActiveMembership node, SwarmFiles files) {
-        String rejoin =
-                "run \"docker swarm join --token <token> <manager>:2377\" here, with the token of \"docker swarm join-token %s\" on a manager. The node keeps its id, labels and volumes"
-                        .formatted(node.identity().name().role() == NodeRole.MANAGER ? "manager" : "worker");
+        String rejoin = MembershipText.JOIN_AGAIN_HERE.format(
+                node.identity().name().role() == NodeRole.MANAGER ? "manager" : "worker");
         X509Certificate certificate = node.identity().credentials().certificate();
         return switch (wait) {
             case NOTHING, DISMISSAL -> "";
             case TOKEN ->
-                "this node's certificate %s. If this host's clock is wrong, set it. Otherwise %s"
-                        .formatted(
-                                node.identity().credentials().isExpired(Instant.now())
-                                        ? "expired at "
-                                                + certificate.getNotAfter().toInstant()
-                                        : "is not valid before "
-                                                + certificate.getNotBefore().toInstant(),
-                                rejoin);
-            case IDENTITY -> "this host has a new address, and asks the leader whether it is a copy of another";
+                node.identity().credentials().isExpired(Instant.now())
+                        ? MembershipText.OWN_CERTIFICATE_EXPIRED.format(
+                                certificate.getNotAfter().toInstant(), rejoin)
+                        : MembershipText.OWN_CERTIFICATE_EARLY.format(
+                                certificate.getNotBefore().toInstant(), rejoin);
+            case IDENTITY -> MembershipText.ASKS_ABOUT_COPY.format();
             case ROOM ->
                 new LogDiskSpace(files.log()).findShortageForRestart().isPresent()
-                        ? "the disk of %s is full: the manager continues when 64 MiB are free".formatted(files.log())
-                        : "the disk of %s takes no writes: the manager continues when it is repaired"
-                                .formatted(files.log());
+                        ? MembershipText.LOG_DISK_FULL.format(files.log())
+                        : MembershipText.LOG_DISK_BROKEN.format(files.log());
             case QUORUM -> node.manager().flatMap(ManagerRole::haltReason).orElse("");
             case ADDRESS ->
-                "this host no longer has the address %s, at which the swarm expects it. Give it back, or add --advertise-addr <new> and %s"
-                        .formatted(node.details().hostAddress().orElseThrow().address(), rejoin);
+                MembershipText.HOST_ADDRESS_LOST.format(
+                        node.details().hostAddress().orElseThrow().address(), rejoin);
             case LEADER ->
-                "this node reaches no leader at %s (%s). If it was removed from the swarm, run \"docker swarm leave\". If the managers have other addresses now, %s"
-                        .formatted(
-                                String.join(", ", node.contactState().managers()),
-                                node.agent().lastFailure(),
-                                rejoin);
+                MembershipText.REACHES_NO_LEADER.format(
+                        String.join(", ", node.contactState().managers()),
+                        node.agent().lastFailure(),
+                        rejoin);
         };
     }
 
     /// Returns the error for a host whose node identity is already in use at the address `other`.
     static String clonedDiskMessage(String other, SwarmFiles files) {
-        return """
-                The host at %s already runs this node, so this disk seems to be a clone, and runs no tasks. To make it \
-                a node of its own, run "docker swarm leave --force" here, and then "docker swarm join". If this host is \
-                the original, switch the other one off, delete %s here, and restart the daemon.""".formatted(other, files.directory().resolve("intent"));
+        return MembershipText.CLONED_DISK.format(other, files.directory().resolve("intent"));
     }
 
     /// Returns the error for a data root that holds Docker's swarm state.
     static String dockerDirectoryMessage(SwarmFiles files) {
-        return """
-                %s belongs to Docker, whose swarm Panal cannot continue. Start Panal with another --data-root, or run \
-                "docker swarm leave --force", which moves that directory to %s.""".formatted(files.directory(), files.dockerArchiveDirectory());
+        return MembershipText.DOCKERS_DIRECTORY.format(files.directory(), files.dockerArchiveDirectory());
     }
 
     /// Returns the error, with recovery steps, for unreadable swarm membership files.
     static String damageMessage(String damage) {
-        return """
-                This node cannot read its membership in the swarm: %s. Containers keep running. Restore the directory from \
-                a backup and restart the daemon, or run "docker swarm leave --force" here, which removes this node's tasks, \
-                and then "docker swarm join".""".formatted(damage);
+        return MembershipText.MEMBERSHIP_DAMAGED.format(damage);
     }
 }

@@ -3,6 +3,7 @@ package io.panal.node.work;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.panal.api.model.Label;
+import io.panal.api.reason.UpdateText;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import io.panal.core.agent.AgentEffect;
@@ -51,13 +52,13 @@ record TaskProbe(AgentEffect.Probe effect, Containers containers) {
                 if (status.isEmpty() || status.getAsInt() < 500) {
                     return new AgentEvent.Probed(effect.task(), status.isPresent(), Optional.empty());
                 }
-                failure = "responds with " + status.getAsInt();
+                failure = UpdateText.PROBE_GETS_STATUS.format(status.getAsInt());
                 if (!NOT_READY.contains(status.getAsInt())) {
                     sinceError = sinceError.or(() -> Optional.of(Stopwatch.start()));
                 }
                 pause = ERROR_PAUSE;
             } catch (IOException silent) {
-                failure = "gets no response (%s)".formatted(silent.getMessage());
+                failure = UpdateText.PROBE_GETS_NOTHING.format(silent.getMessage());
             }
             if (sinceStart.hasReached(START_TIMEOUT)
                     || sinceError
@@ -79,8 +80,8 @@ record TaskProbe(AgentEffect.Probe effect, Containers containers) {
     }
 
     private String describe(String failure) {
-        return "GET %s on port %d %s, unlike the previous version; if that is meant, set the label %s=false"
-                .formatted(effect.request().path(), effect.request().port(), failure, Label.UPDATE_PROBE.key());
+        return UpdateText.PROBE_FAILS.format(
+                effect.request().path(), effect.request().port(), failure, Label.UPDATE_PROBE.key());
     }
 
     /// Sends the request, and returns the status; empty if the task speaks another protocol, such as gRPC.

@@ -7,6 +7,7 @@ import io.panal.api.model.Id;
 import io.panal.api.model.Route;
 import io.panal.api.model.Service;
 import io.panal.api.reason.RouteText;
+import io.panal.api.reason.RuntimeText;
 import io.panal.core.agent.AddressOrder;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.agent.NetworkOrders;
@@ -182,7 +183,7 @@ public final class HttpsProxy implements AutoCloseable {
     /// Returns a message for the operator on why this node does not serve all routes, or empty if all routes are
     /// served.
     public Optional<String> problem() {
-        String busy = "HAProxy is too busy to respond to the daemon: `panal route logs` shows its clients";
+        String busy = RuntimeText.PROXY_TOO_BUSY.format();
         return problem.or(() -> isUnresponsive ? Optional.of(busy) : Optional.empty());
     }
 
@@ -331,7 +332,7 @@ public final class HttpsProxy implements AutoCloseable {
                 dashboard.update(served, haproxy.layout());
             } catch (IOException failed) {
                 retry = retry.or(() -> Optional.of(Deadline.after(RETRY_DELAY)));
-                setProblem(Optional.of("this node does not serve the dashboard: " + failed.getMessage()));
+                setProblem(Optional.of(RuntimeText.DASHBOARD_NOT_SERVED.format(failed.getMessage())));
             }
         }
 
@@ -361,8 +362,8 @@ public final class HttpsProxy implements AutoCloseable {
                 setProblem(
                         haproxy.hostsWithRejectedCertificates().isEmpty()
                                 ? Optional.empty()
-                                : Optional.of("HAProxy cannot load the certificate of %s: the daemon's log says why"
-                                        .formatted(String.join(", ", haproxy.hostsWithRejectedCertificates()))));
+                                : Optional.of(RuntimeText.PROXY_REFUSES_CERTIFICATE.format(
+                                        String.join(", ", haproxy.hostsWithRejectedCertificates()))));
             } catch (IOException | IllegalArgumentException failed) {
                 retry = Optional.of(Deadline.after(RETRY_DELAY));
                 setProblem(Optional.of(RouteText.ROUTES_NOT_SERVED.format(String.valueOf(failed.getMessage()))));

@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.panal.api.model.Label;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.KeeperText;
 import io.panal.api.setting.Setting;
 import io.panal.api.text.Durations;
 import io.panal.api.text.Printable;
@@ -124,8 +125,7 @@ final class VolumeCommands {
                 @Override
                 public void write(byte[] bytes) throws IOException {
                     if (disk.getUsableSpace() < reserve) {
-                        throw new IOException(
-                                "this node's disk has no room for the dump: free some space, and try again");
+                        throw new IOException(KeeperText.NO_ROOM_FOR_DUMP.format());
                     }
                     to.write(bytes);
                 }
@@ -138,7 +138,7 @@ final class VolumeCommands {
             run(data, new Invocation(Label.BACKUP_DUMP, command, Optional.empty(), guarded, pidFile));
         }
         if (Files.size(file) == 0) {
-            throw new IOException("the dump command printed nothing: make it write to its standard output");
+            throw new IOException(KeeperText.DUMP_IS_EMPTY.format());
         }
     }
 
@@ -166,9 +166,7 @@ final class VolumeCommands {
     ///
     /// @throws IOException if there is no such container, or the command fails
     private void run(Path data, Invocation run) throws IOException, InterruptedException {
-        String failure =
-                "the %s command needs a running and healthy task that mounts the volume with that label: see `panal service why`"
-                        .formatted(run.kind());
+        String failure = KeeperText.COMMAND_NEEDS_TASK.format(run.kind());
         for (Container container : candidates(data, run)) {
             var errors = new StringBuilder();
             run.output().reset();
@@ -182,13 +180,11 @@ final class VolumeCommands {
             }
             String stderr =
                     Printable.line(errors.toString()).replaceAll(" +", " ").strip();
-            failure = "the %s command ended with status %d in %s%s: remove the cause, or correct the label %s"
-                    .formatted(
-                            run.kind(),
-                            status,
-                            container.plan().name(),
-                            stderr.isEmpty() ? "" : " (" + stderr + ")",
-                            run.label());
+            failure = KeeperText.VOLUME_COMMAND_FAILED.format(
+                    run.kind(),
+                    status,
+                    container.plan().name() + (stderr.isEmpty() ? "" : " (" + stderr + ")"),
+                    run.label());
             if (status != EXIT_COMMAND_NOT_FOUND) {
                 break;
             }
@@ -267,8 +263,7 @@ final class VolumeCommands {
             });
             if (hung.get()) {
                 throw new IOException(
-                        "the %s command has printed nothing for %s, and was killed: find out what it waits for"
-                                .formatted(run.kind(), Durations.format(outputTimeout.toNanos())));
+                        KeeperText.VOLUME_COMMAND_HUNG.format(run.kind(), Durations.format(outputTimeout.toNanos())));
             }
             return execution.await();
         } finally {

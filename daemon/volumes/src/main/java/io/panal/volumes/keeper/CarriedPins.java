@@ -1,6 +1,7 @@
 package io.panal.volumes.keeper;
 
 import io.panal.api.model.Volume;
+import io.panal.api.reason.KeeperText;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.VolumeCustody;
 import io.panal.core.agent.VolumeOrder;
@@ -25,15 +26,11 @@ record CarriedPins(VolumeCopies copies, Supplier<Optional<List<VolumeOrder>>> or
                 .filter(order -> order.name().equals(name))
                 .toList();
         if (isFrozen || present.stream().map(VolumeOrder::role).anyMatch(CarriedPins::isBusy)) {
-            throw new IOException(
-                    "Panal is moving, saving, restoring or removing it: wait for that, or run `panal volume cancel %s`"
-                            .formatted(name));
+            throw new IOException(KeeperText.VOLUME_BUSY.format(name));
         }
         for (VolumeOrder order : present) {
             if (!isLeaving && VolumeCustody.next(order, copies.inspectLocalCopy(order)) == VolumeCustody.Step.MISSING) {
-                throw new IOException(
-                        "Panal misses its own files of this name: give them up first with `panal volume forget %s`"
-                                .formatted(name));
+                throw new IOException(KeeperText.OWN_FILES_MISSED.format(name));
             }
         }
     }

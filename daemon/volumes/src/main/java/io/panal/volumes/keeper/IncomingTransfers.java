@@ -3,6 +3,7 @@ package io.panal.volumes.keeper;
 import static java.lang.System.Logger.Level.INFO;
 
 import io.panal.api.model.Volume;
+import io.panal.api.reason.KeeperText;
 import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
@@ -68,9 +69,7 @@ final class IncomingTransfers {
                 new VolumeReports.Copied(receive.transfer(), receive.phase(), new Volume.Progress(done, total, false)));
         if (!copies.isComplete(incoming)) {
             if (copies.content(order.name()) == Volume.Content.SHARED) {
-                throw new IOException(
-                        "the target has a volume %s with a driver or its options: remove it there, or choose another node"
-                                .formatted(order.name()));
+                throw new IOException(KeeperText.TARGET_HAS_DRIVER_VOLUME.format(order.name()));
             }
             Files.createDirectories(incoming);
             if (receive.phase() == Volume.Phase.COPYING) {
@@ -96,9 +95,7 @@ final class IncomingTransfers {
                 host.pull(image);
             } catch (IOException failed) {
                 throw new IOException(
-                        "the target cannot get image %s (%s): push it to a registry, or choose another node"
-                                .formatted(image.reference(), failed.getMessage()),
-                        failed);
+                        KeeperText.TARGET_LACKS_IMAGE.format(image.reference(), failed.getMessage()), failed);
             }
         }
         firstPassPermits.acquire();
@@ -148,10 +145,7 @@ final class IncomingTransfers {
                 throw refused;
             } catch (IOException broken) {
                 if (Thread.currentThread().isInterrupted() || attempt == COPY_ATTEMPTS_MAX) {
-                    throw new IOException(
-                            "the copy broke off (%s): check both nodes and their network, and try again"
-                                    .formatted(broken.getMessage()),
-                            broken);
+                    throw new IOException(KeeperText.COPY_BROKE_OFF.format(broken.getMessage()), broken);
                 }
                 LOG.log(
                         INFO,
@@ -172,8 +166,7 @@ final class IncomingTransfers {
             } catch (IOException failed) {
                 if (end.isOver()) {
                     throw new IOException(
-                            "the source does not respond at %s, TCP port %d (%s): open that port between the nodes, and try again"
-                                    .formatted(source.address(), source.port(), failed.getMessage()),
+                            KeeperText.SOURCE_SILENT.format(source.address(), source.port(), failed.getMessage()),
                             failed);
                 }
                 Thread.sleep(RETRY_DELAY);
@@ -184,8 +177,7 @@ final class IncomingTransfers {
     /// Copies an unused volume of this node into the staging directory `incoming`.
     private void copyLocalVolume(String name, Path incoming) throws IOException, InterruptedException {
         if (copies.content(name) != Volume.Content.FILLED) {
-            throw new IOException(
-                    "the node has no files under the name %s: choose one of `panal volume copies`".formatted(name));
+            throw new IOException(KeeperText.NO_FILES_OF_NAME.format(name));
         }
         try (var sender = new VolumeSender(copies.data(name), incoming.resolve("scratch"))) {
             for (Pass pass : List.of(Pass.FIRST, Pass.LAST)) {
@@ -202,8 +194,7 @@ final class IncomingTransfers {
             sender.copyTo(Pass.FIRST, incoming);
             if (backups.runWhileFrozen(List.of(copies.data(name)), () -> sender.copyTo(Pass.LAST, incoming))
                     .isDisturbed()) {
-                throw new IOException(
-                        "a container of volume %s started or stopped meanwhile: try again".formatted(name));
+                throw new IOException(KeeperText.CONTAINER_CHANGED.format(name));
             }
         }
     }

@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.api.model.Id;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.KeeperText;
 import io.panal.containers.plan.Owner;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.kernel.listener.Acceptor;
@@ -45,7 +46,7 @@ final class OutgoingTransfers {
         static Request parse(String text) throws IOException {
             Matcher parts = FORM.matcher(text);
             if (!parts.matches()) {
-                throw new IOException("the request for a volume cannot be read: do all nodes run the same version?");
+                throw new IOException(KeeperText.VOLUME_REQUEST_UNREADABLE.format());
             }
             return new Request(new Id<>(parts.group(1)), parts.group(2), Pass.valueOf(parts.group(3)));
         }

@@ -2,6 +2,7 @@ package io.panal.volumes.keeper;
 
 import io.panal.api.model.Id;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.KeeperText;
 import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
@@ -120,8 +121,8 @@ final class StandbyJobs {
         return Optional.of(Optional.ofNullable(runs.get(ownership.arrival()))
                 .filter(run -> run.goal() instanceof Promote)
                 .flatMap(Run::failure)
-                .map(failed -> "its standby cannot finish its last round: " + failed.why())
-                .orElse("its standby finishes its last round"));
+                .map(failed -> KeeperText.LAST_ROUND_FAILS.format(failed.why()))
+                .orElse(KeeperText.LAST_ROUND_RUNS.format()));
     }
 
     /// Returns the report that this node's previous copy of a volume is the standby that the order names, if it is.
@@ -316,7 +317,7 @@ final class StandbyJobs {
                         case VolumeReports.RoundDone done
                         when !hasCompleteCopy ->
                             new VolumeReports.RoundFailed(
-                                    done.standby(), done.round(), "the round's copy of the volume is missing", false);
+                                    done.standby(), done.round(), KeeperText.ROUND_COPY_MISSING.format(), false);
                         case VolumeReports.RoundDone done ->
                             done.withNotice(
                                     pullFailure.map(VolumeReports.Failed::why).orElse(""));
@@ -392,7 +393,7 @@ final class StandbyJobs {
         if (diskFailure.isPresent()) {
             // As with a full disk, the leader then looks for another node.
             return new VolumeReports.RoundFailed(
-                    id, goal.round(), "its disk takes no writes: " + diskFailure.get(), true);
+                    id, goal.round(), KeeperText.STANDBY_DISK_BROKEN.format(diskFailure.get()), true);
         }
         List<String> volumes = goal.volumes().stream().map(Id::value).toList();
         boolean hasRound = !Collections.disjoint(readCompleteVolumes(id), volumes);
@@ -420,7 +421,7 @@ final class StandbyJobs {
         }
         StandbyCopy.Round last = standby.lastRound();
         if (last.number() != goal.round() || !last.volumes().containsAll(volumes)) {
-            throw new IOException("the standby has made round %d already, for another order".formatted(last.number()));
+            throw new IOException(KeeperText.ROUND_MADE_ALREADY.format(last.number()));
         }
         return new VolumeReports.RoundDone(
                 id, last.number(), last.capturedAfter(), last.pause(), "", standby.isEmpty());
@@ -447,7 +448,7 @@ final class StandbyJobs {
                 host.pull(image);
             } catch (IOException failed) {
                 news = new VolumeReports.Failed(
-                        id, "its node cannot get image %s (%s)".formatted(image.reference(), failed.getMessage()));
+                        id, KeeperText.STANDBY_LACKS_IMAGE.format(image.reference(), failed.getMessage()));
             }
         }
         return news;

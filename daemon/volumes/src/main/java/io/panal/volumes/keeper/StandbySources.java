@@ -3,6 +3,7 @@ package io.panal.volumes.keeper;
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.KeeperText;
 import io.panal.containers.specification.Subvolumes;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.kernel.listener.Acceptor;
@@ -201,8 +202,7 @@ final class StandbySources {
                 return found.get();
             }
         }
-        throw new IOException(
-                "the volume's node lacks the volume, or the order to send it: check its connection to the managers");
+        throw new IOException(KeeperText.OWNER_LACKS_ORDER.format());
     }
 
     /// One outgoing replication pass of this node's volumes. Gives the [RoundSender] volume paths, memory and
@@ -327,7 +327,7 @@ final class StandbySources {
             standby.pauses = standby.pausedRound == round ? standby.pauses + 1 : 1;
             standby.pausedRound = round;
             if (standby.pauses > PAUSES_MAX) {
-                throw new CopyRefusedException("the tasks were paused %d times for this round".formatted(PAUSES_MAX));
+                throw new CopyRefusedException(KeeperText.PAUSED_TOO_OFTEN.format(PAUSES_MAX));
             }
             return backups.runWhileFrozen(data, work);
         }

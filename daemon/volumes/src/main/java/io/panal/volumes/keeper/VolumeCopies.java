@@ -8,6 +8,7 @@ import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.NodeStorage;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.KeeperText;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
@@ -397,8 +398,8 @@ public final class VolumeCopies {
             throws IOException {
         for (Container container : containersMounting(host, name)) {
             if (filter.test(container) && isRunning(host, container)) {
-                throw new IOException("container %s runs with volume %s on its node: stop it"
-                        .formatted(container.plan().name(), name));
+                throw new IOException(KeeperText.CONTAINER_RUNS_WITH_VOLUME.format(
+                        container.plan().name(), name));
             }
         }
     }
@@ -530,8 +531,8 @@ public final class VolumeCopies {
                 .filter(container -> !container.isOfTask())
                 .findFirst();
         if (user.isPresent()) {
-            throw new IOException("container %s has volume %s on its node: remove the container"
-                    .formatted(user.get().plan().name(), name));
+            throw new IOException(
+                    KeeperText.CONTAINER_HAS_VOLUME.format(user.get().plan().name(), name));
         }
         host.remove(name);
     }

@@ -7,6 +7,7 @@ import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.KeeperText;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.VolumeCustody;
 import io.panal.core.agent.VolumeOrder;
@@ -213,10 +214,9 @@ public final class VolumeKeeper implements AutoCloseable {
             switch (round.owned().get(name)) {
                 case VolumeReports.Kept _ -> {}
                 case VolumeReports.Waiting(String reason) ->
-                    throw new IOException("volume %s is not ready: %s".formatted(name, reason));
-                case VolumeReports.Missing _ ->
-                    throw new IOException("volume %s is missing on its node".formatted(name));
-                case null, default -> throw new IOException("volume %s no longer belongs to this node".formatted(name));
+                    throw new IOException(KeeperText.VOLUME_NOT_READY_HERE.format(name, reason));
+                case VolumeReports.Missing _ -> throw new IOException(KeeperText.VOLUME_MISSING_HERE.format(name));
+                case null, default -> throw new IOException(KeeperText.VOLUME_DISOWNED.format(name));
             }
         }
     }
@@ -287,8 +287,7 @@ public final class VolumeKeeper implements AutoCloseable {
         Optional<VolumeOrder> found =
                 allowed.apply(awaitCycle(round -> allowed.apply(round).isPresent(), Deadline.after(TARGET_TIMEOUT)));
         if (found.isEmpty()) {
-            throw new IOException(
-                    "the source has no order to send this volume: check its connection to the managers, and try again");
+            throw new IOException(KeeperText.SOURCE_LACKS_ORDER.format());
         }
         String name = found.get().name();
         return MemoryOwner.ofVolume(name)
@@ -496,7 +495,7 @@ public final class VolumeKeeper implements AutoCloseable {
                     }
                 }
             }
-            throw new IOException("something else keeps changing the volume");
+            throw new IOException(KeeperText.VOLUME_KEEPS_CHANGING.format());
         } catch (IOException failed) {
             return Optional.of(new VolumeReports.Waiting(String.valueOf(failed.getMessage())));
         }
@@ -527,7 +526,7 @@ public final class VolumeKeeper implements AutoCloseable {
                     key,
                     _ -> copies.isUnwritten(order, send.isLast())
                             ? new VolumeReports.Copied(key.id(), key.phase(), new Volume.Progress(0, 0, true))
-                            : new VolumeReports.Failed(key.id(), "the volume was written to"));
+                            : new VolumeReports.Failed(key.id(), KeeperText.VOLUME_WAS_WRITTEN.format()));
             return key;
         });
     }
@@ -633,21 +632,18 @@ public final class VolumeKeeper implements AutoCloseable {
     /// Returns the reason why a user may not remove a local volume, or empty if the swarm has no objection.
     public Optional<String> findRemovalObstacle(String name) throws IOException {
         if (orders.isEmpty()) {
-            return copies.readClaim(name)
-                    .map(
-                            _ ->
-                                    "the volume is pinned to this node, and no manager has said yet whether services use it: try again later");
+            return copies.readClaim(name).map(_ -> KeeperText.USERS_UNKNOWN.format());
         }
         return orders.get().stream()
                 .filter(order -> order.name().equals(name))
                 .flatMap(order -> switch (order.role()) {
                     case VolumeOrder.Own ownership
                     when !ownership.users().isEmpty() ->
-                        Stream.of("volume is in use - service " + String.join(", ", ownership.users()));
+                        Stream.of(KeeperText.IN_USE_BY_SERVICE.format(String.join(", ", ownership.users())));
                     case VolumeOrder.Own ownership ->
-                        ownership.send().stream().map(_ -> "volume is in use - it is moving to another node");
+                        ownership.send().stream().map(_ -> KeeperText.IN_USE_BY_MOVE.format());
                     case VolumeOrder.Hold(boolean isSpare)
-                    when !isSpare -> Stream.of("volume is in use - its new node has not confirmed its copy yet");
+                    when !isSpare -> Stream.of(KeeperText.IN_USE_UNTIL_CONFIRMED.format());
                     case VolumeOrder.Hold _,
                             VolumeOrder.Release _,
                             VolumeOrder.Receive _,

@@ -9,6 +9,7 @@ import io.panal.api.model.Credential.Passkey;
 import io.panal.api.model.User;
 import io.panal.api.model.UserCredentials;
 import io.panal.api.model.UserCredentials.Challenge;
+import io.panal.api.reason.AccessText;
 import io.panal.core.manager.control.CredentialChange.Proof;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.Kind;
@@ -26,16 +27,13 @@ public final class CredentialControl {
     /// Limits a user's credentials of each type. A new link or session replaces the oldest one.
     public static final int PER_TYPE_MAX = 10;
     /// The error for a request that needs the served dashboard.
-    public static final String NO_DASHBOARD =
-            "this swarm serves no dashboard: an administrator starts it with `panal dashboard serve NAME`";
+    public static final String NO_DASHBOARD = AccessText.NO_DASHBOARD.format();
     /// The error for a link that does not work. The swarm does not know which of the reasons applies.
-    public static final String INVALID_LINK =
-            "this link was used already, has expired or was revoked: ask for a new one, which `panal user link NAME` prints";
+    public static final String INVALID_LINK = AccessText.LINK_INVALID.format();
     /// The error for a challenge that does not work.
-    public static final String INVALID_CHALLENGE = "this attempt has expired or was used already: begin again";
+    public static final String INVALID_CHALLENGE = AccessText.ATTEMPT_EXPIRED.format();
     /// The error for a passkey that no user has.
-    public static final String UNKNOWN_PASSKEY =
-            "this swarm does not know this passkey: ask an administrator for a link";
+    public static final String UNKNOWN_PASSKEY = AccessText.PASSKEY_UNKNOWN.format();
 
     /// Limits a user's answered challenges that have not expired yet.
     private static final int SPENT_CHALLENGES_MAX = 60;
@@ -136,7 +134,7 @@ public final class CredentialControl {
                 && link.requestingKey()
                         .filter(key -> !key.equals(user.key().fingerprint()))
                         .isPresent()) {
-            return new Response.Denied("this user's key is no longer valid");
+            return new Response.Denied(AccessText.KEY_INVALID.format());
         }
         String parentId = parent.map(Credential::id).orElse("");
         return storeNewest(credentials, new Link(link.hash(), now, computeExpiry(link.lifetime(), parentId), parentId));
@@ -175,8 +173,7 @@ public final class CredentialControl {
             return new Response.Denied(UNKNOWN_PASSKEY);
         }
         if (passkey.get().signCount() > 0 && proof.signCount() <= passkey.get().signCount()) {
-            return new Response.Denied(
-                    "this passkey's counter has gone back, so it may have been copied: ask an administrator for a link");
+            return new Response.Denied(AccessText.PASSKEY_COPIED.format());
         }
         return storeNewest(
                 credentials.withSpent(proof.challenge()).with(passkey.get().withSignCount(proof.signCount())),
@@ -203,15 +200,14 @@ public final class CredentialControl {
         }
         return credentials.spentChallenges().size() < SPENT_CHALLENGES_MAX
                 ? Optional.empty()
-                : Optional.of(new Response.Denied(
-                        "user %s has signed in too often: try again in five minutes".formatted(user.name())));
+                : Optional.of(new Response.Denied(AccessText.TOO_MANY_SIGN_INS.format(user.name())));
     }
 
     /// Returns the response if a session cannot add this passkey or key, or has added it already.
     private Optional<Response> checkEnrolment(String sessionHash, Credential next) {
         Optional<BrowserSession> session = credentials.find(BrowserSession.class, sessionHash);
         if (session.isEmpty() || user.refusal(now).isPresent()) {
-            return Optional.of(new Response.Denied("this session has ended: sign in again"));
+            return Optional.of(new Response.Denied(AccessText.SIGN_IN_ENDED.format()));
         }
         if (credentials.all().contains(next)) {
             return Optional.of(Responses.success(user.id()));
@@ -224,7 +220,7 @@ public final class CredentialControl {
         if (!isRenewal
                 && (view.signIns().userWithCredential(next.lookupKey()).isPresent()
                         || view.signIns().userWithKey(next.lookupKey()).isPresent())) {
-            return Optional.of(new Response.Conflict("this key is registered already: make a new one"));
+            return Optional.of(new Response.Conflict(AccessText.KEY_REGISTERED.format()));
         }
         return refusalToEnrol(
                         user,
@@ -241,8 +237,7 @@ public final class CredentialControl {
             return Optional.of(describeProviderOnly(user));
         }
         if (!session.mayEnrol()) {
-            return Optional.of(
-                    "a laptop's key made this session's link, so it adds no passkey or key: sign in with a passkey, or with an administrator's link");
+            return Optional.of(AccessText.LAPTOP_ADDS_NOTHING.format());
         }
         return valid.ofType(type).size() < PER_TYPE_MAX
                 ? Optional.empty()
@@ -251,8 +246,7 @@ public final class CredentialControl {
     }
 
     private static String describeProviderOnly(User user) {
-        return "user %s signs in only through the identity provider, and gets no link or passkey"
-                .formatted(user.name());
+        return AccessText.ONLY_BY_PROVIDER.format(user.name());
     }
 
     /// Stores a link or session, and ends the oldest one if the user has too many.

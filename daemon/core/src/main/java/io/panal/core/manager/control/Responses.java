@@ -2,30 +2,28 @@ package io.panal.core.manager.control;
 
 import io.panal.api.model.Id;
 import io.panal.api.model.Stored;
+import io.panal.api.reason.RefusalText;
 import java.util.List;
 
 /// Creates responses in the wording of Docker's daemon, which includes the status codes of Docker's internal gRPC
 /// calls.
 public final class Responses {
     /// The response, in Docker's wording, when the swarm has no leader.
-    public static final Response.Unavailable NO_LEADER = new Response.Unavailable(
-            "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that"
-                    + " too few managers are online. Make sure more than half of the managers are online.");
+    public static final Response.Unavailable NO_LEADER =
+            new Response.Unavailable("rpc error: code = Unknown desc = " + RefusalText.SWARM_HAS_NO_LEADER.format());
 
     /// The response to a request that may have caused the leader to hang. The wording triggers no client's
     /// automatic retry.
-    public static final Response.Unavailable STUCK = new Response.Unavailable(
-            "the leader is stuck on this request or on other work, and the request may or may not take effect:"
-                    + " run `panal doctor`, and check the result before you repeat it");
+    public static final Response.Unavailable STUCK =
+            new Response.Unavailable(RefusalText.LEADER_STUCK_ON_REQUEST.format());
 
     /// The error response of a stuck leader that is stepping down. The request has changed nothing, and is safe to
     /// retry.
-    public static final Response.Unavailable RESIGNING = new Response.Unavailable(
-            "the leader is stuck and is giving up its leadership, so this request has changed nothing: try again");
+    public static final Response.Unavailable RESIGNING = new Response.Unavailable(RefusalText.LEADER_RESIGNS.format());
 
     /// The response, in Docker's wording, to an update that is based on a stale version of the object.
     static final Response OUT_OF_SEQUENCE =
-            new Response.OutOfSequence("rpc error: code = Unknown desc = update out of sequence");
+            new Response.OutOfSequence("rpc error: code = Unknown desc = " + RefusalText.OUT_OF_SEQUENCE.format());
 
     /// The response, in Docker's wording, when removing a manager would break the Raft quorum.
     public static final Response LOSS_OF_QUORUM =

@@ -6,6 +6,7 @@ import io.panal.api.model.Label;
 import io.panal.api.model.Secret;
 import io.panal.api.model.User;
 import io.panal.api.model.UserAuthority;
+import io.panal.api.reason.AccessText;
 import io.panal.api.request.Operation;
 import io.panal.core.access.Deployer;
 import io.panal.core.access.GrantChecks;
@@ -43,17 +44,16 @@ final class UserControl {
         if (view.userNamed(user.name())
                 .filter(other -> !other.id().equals(user.id()))
                 .isPresent()) {
-            return new Response.Conflict(
-                    "user %1$s exists already: `panal user update %1$s` changes it".formatted(user.name()));
+            return new Response.Conflict(AccessText.USER_EXISTS.format(user.name()));
         }
         if (view.signIns()
                 .userWithKey(user.key().fingerprint())
                 .filter(other -> !other.id().equals(user.id()))
                 .isPresent()) {
-            return new Response.Conflict("another user has or had this key: make a new one");
+            return new Response.Conflict(AccessText.KEY_OF_OTHER_USER.format());
         }
         if (command.version() == 0 && !user.hasKey() && view.dashboard().isEmpty()) {
-            return new Response.Conflict("a user without a key needs a browser, and " + CredentialControl.NO_DASHBOARD);
+            return new Response.Conflict(AccessText.USER_NEEDS_DASHBOARD.format(CredentialControl.NO_DASHBOARD));
         }
         if (user.identity()
                 .flatMap(view.signIns()::userWithIdentity)
@@ -104,7 +104,7 @@ final class UserControl {
                 .find(userCommand.user())
                 .filter(stored -> stored.refusal(turn.wallTime()).isEmpty());
         if (user.isEmpty()) {
-            return Optional.of("this user's key is no longer valid");
+            return Optional.of(AccessText.KEY_INVALID.format());
         }
         var deployer = new Deployer(user.get(), view);
         return switch (userCommand.command()) {
@@ -174,7 +174,7 @@ final class UserControl {
             when change.request() instanceof VolumeRequest.BackUp || change.request() instanceof VolumeRequest.Verify ->
                 Optional.of("only an administrator may name a repository in the command: give the volume the label "
                         + Label.BACKUP_TO);
-            case Command _ -> Optional.of("only an administrator may do this");
+            case Command _ -> Optional.of(AccessText.ADMINISTRATORS_ONLY.format());
         };
     }
 

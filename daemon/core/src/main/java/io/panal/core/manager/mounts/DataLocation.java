@@ -1,6 +1,7 @@
 package io.panal.core.manager.mounts;
 
 import io.panal.api.codec.Since;
+import io.panal.api.reason.DataText;
 
 /// A place on a node where a service keeps files.
 ///
@@ -31,9 +32,13 @@ public record DataLocation(Kind kind, String name, String path) {
     /// Returns the words for this location in a message, such as `volume shop_data`.
     String describe() {
         return switch (kind) {
-            case VOLUME -> path.isEmpty() ? "volume " + name : "%s in volume %s".formatted(path, name);
-            case HOST_PATH -> "the host's " + name;
-            case ANONYMOUS -> path.equals("/") ? "its anonymous volume" : "its anonymous volume at " + path;
+            case VOLUME ->
+                path.isEmpty() ? DataText.THE_VOLUME.format(name) : DataText.PATH_IN_VOLUME.format(path, name);
+            case HOST_PATH -> DataText.PATH_OF_HOST.format(name);
+            case ANONYMOUS ->
+                path.equals("/")
+                        ? DataText.ITS_ANONYMOUS_VOLUME.format()
+                        : DataText.ITS_ANONYMOUS_VOLUME_AT.format(path);
         };
     }
 }

@@ -4,6 +4,7 @@ import io.panal.api.model.Id;
 import io.panal.api.model.Label;
 import io.panal.api.model.Node;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.DataText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,8 +35,7 @@ record JoinedVolume(String service, String volume, int slot, Node home, boolean 
         if (others.isEmpty() || contents.containsValue(Volume.Content.SHARED)) {
             return Optional.empty();
         }
-        String cause = "service %s would leave its data behind: volume %s would be only that of %s, and has files on %s"
-                .formatted(service, volume, home.hostname(), DataNodes.summarize(others));
+        String cause = DataText.WOULD_JOIN_VOLUME.format(service, volume, home.hostname(), DataNodes.summarize(others));
         String copy = "copy the other tasks' files into %s.%d with `docker cp`".formatted(service, slot);
         return Optional.of(
                 isScaleToOne

@@ -3,6 +3,7 @@ package io.panal.core.manager.mounts;
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.DataText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,15 +51,14 @@ record LeftData(
 
     @Override
     public Optional<Objection> assess(Map<Id<Node>, Volume.Content> contents) {
-        return describe("would leave", contents).map(cause -> new Objection(cause, remedy, names));
+        return describe(DataText.WOULD_LEAVE_DATA, contents).map(cause -> new Objection(cause, remedy, names));
     }
 
     /// Returns the sentence about the files that stay behind; empty if no node has any.
-    Optional<String> describe(String verb, Map<Id<Node>, Volume.Content> contents) {
+    Optional<String> describe(DataText sentence, Map<Id<Node>, Volume.Content> contents) {
         List<Node> filled = holders.withFiles(contents);
         return filled.isEmpty()
                 ? Optional.empty()
-                : Optional.of("%s %s its data behind: %s is on %s, and %s"
-                        .formatted(subject, verb, files, DataNodes.summarize(filled), change));
+                : Optional.of(sentence.format(subject, files, DataNodes.summarize(filled), change));
     }
 }

@@ -4,6 +4,7 @@ import io.panal.api.model.ContainerSpec.Mount;
 import io.panal.api.model.Node;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.DataText;
 import io.panal.api.request.Constraint;
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.mounts.ServiceMounts.Mounted;
@@ -41,7 +42,7 @@ record MountChanges(ServiceMounts previous, ServiceMounts next, Proposal.Origin 
         if (mounted.isEmpty()) {
             boolean isDropped = previous.findCovering(target).stream().anyMatch(ServiceMounts::isAnonymous)
                     && !next.byTarget().containsKey(target);
-            return isDropped ? findAnonymous(target, "is no longer mounted") : Optional.empty();
+            return isDropped ? findAnonymous(target, DataText.UNMOUNTED.format()) : Optional.empty();
         }
         Mounted data = mounted.get();
         if (successor.filter(data::hasSameFilesAs).isPresent()) {
@@ -50,7 +51,7 @@ record MountChanges(ServiceMounts previous, ServiceMounts next, Proposal.Origin 
         if (isSocket(data.location())) {
             return successor
                     .filter(socket -> socket.location().name().matches("(/var)?/run/docker\\.sock"))
-                    .map(socket -> leave(data, successor, "%s is Docker's".formatted(socket.describe())));
+                    .map(socket -> leave(data, successor, DataText.SOCKET_OF_DOCKER.format(socket.describe())));
         }
         boolean isCopied = data.mount().isBind() && next.hasFileAt(target);
         if (!data.isData() || isCopied) {
@@ -66,20 +67,20 @@ record MountChanges(ServiceMounts previous, ServiceMounts next, Proposal.Origin 
 
     private String describeSuccession(Mounted data, Optional<Mounted> successor) {
         if (successor.isPresent()) {
-            return "%s takes its place at %s".formatted(successor.get().describe(), data.target());
+            return DataText.REPLACED_AT.format(successor.get().describe(), data.target());
         }
         return next.byTarget().entrySet().stream()
                 .filter(mount -> mount.getValue().source().equals(data.mount().source()))
                 .findFirst()
-                .map(mount -> "moves from %s to %s".formatted(data.target(), mount.getKey()))
-                .orElse("is no longer mounted at " + data.target());
+                .map(mount -> DataText.MOUNT_MOVES.format(data.target(), mount.getKey()))
+                .orElse(DataText.UNMOUNTED_AT.format(data.target()));
     }
 
     /// Finds the files that a new writable mount would cover: a part of another mount, or an anonymous volume.
     private Optional<LeftData> findCovered(String target, Mount mount) {
         Optional<Mounted> successor = next.find(target, 1);
         String change =
-                "%s takes its place".formatted(successor.map(Mounted::describe).orElse("an empty mount"));
+                DataText.REPLACED.format(successor.map(Mounted::describe).orElse(DataText.EMPTY_MOUNT.format()));
         if (previous.findCovering(target).stream().allMatch(ServiceMounts::isAnonymous)) {
             boolean isDeclared = previous.byTarget().containsKey(target);
             return ServiceMounts.isAnonymous(mount) || (mount.readOnly() && !isDeclared) || takesCopy(mount)
@@ -93,7 +94,7 @@ record MountChanges(ServiceMounts previous, ServiceMounts next, Proposal.Origin 
         return previous.find(target, 1)
                 .filter(data -> data.isData() && !data.hasSameFilesAs(successor.get()))
                 .map(data -> new LeftData(
-                        "service " + previous.name(),
+                        DataText.THE_SERVICE.format(previous.name()),
                         data.describe(),
                         change + " at " + target,
                         "mount nothing at %s, or move the files first".formatted(target),
@@ -129,7 +130,7 @@ record MountChanges(ServiceMounts previous, ServiceMounts next, Proposal.Origin 
                 && AnonymousVolumes.mayKeep(service.service())
                 && AnonymousVolumes.findHome(service.service().id(), view).isEmpty();
         return new LeftData(
-                "service " + service.name(),
+                DataText.THE_SERVICE.format(service.name()),
                 location.describe(),
                 change,
                 isWhole
@@ -178,9 +179,9 @@ record MountChanges(ServiceMounts previous, ServiceMounts next, Proposal.Origin 
                                 .filter(kept -> kept.hasSameFilesAs(data) && staysOnItsNode(kept))
                                 .isPresent())
                 .map(data -> new LeftData(
-                        "service " + previous.name(),
+                        DataText.THE_SERVICE.format(previous.name()),
                         data.describe(),
-                        "without the constraint %s the service may run on another node".formatted(constraints),
+                        DataText.CONSTRAINT_DROPPED.format(constraints),
                         origin == Proposal.Origin.FILE
                                 ? "write `constraints: [%s]` under the service's `deploy.placement`"
                                         .formatted(constraints)
@@ -211,7 +212,7 @@ record MountChanges(ServiceMounts previous, ServiceMounts next, Proposal.Origin 
 
     private LeftData leave(Mounted data, Optional<Mounted> successor, String change) {
         return new LeftData(
-                "service " + previous.name(),
+                DataText.THE_SERVICE.format(previous.name()),
                 data.describe(),
                 change,
                 describeRemedy(previous, data, origin),

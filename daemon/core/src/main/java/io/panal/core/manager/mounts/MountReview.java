@@ -7,6 +7,7 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.DataText;
 import io.panal.core.store.View;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public final class MountReview {
                 .findAll().stream()
                         // Only a node can tell whether two paths lead to the same socket.
                         .filter(left -> !MountChanges.isSocket(left.probe().location()))
-                        .flatMap(left -> left.describe("leaves", Map.of()).stream())
+                        .flatMap(left -> left.describe(DataText.LEAVES_DATA, Map.of()).stream())
                         .limit(WARNINGS_MAX)
                         .toList();
     }

@@ -3,6 +3,7 @@ package io.panal.core.manager.mounts;
 import io.panal.api.model.Id;
 import io.panal.api.model.Service;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.DataText;
 import io.panal.api.text.ImageNames;
 import io.panal.core.manager.mounts.ServiceMounts.Mounted;
 import io.panal.core.store.Kind;
@@ -92,13 +93,13 @@ final class RemovedServices {
     /// Says why a service's data is left; empty if the service stays and nothing replaces it.
     private Optional<String> describeEnd(ServiceMounts service, String target) {
         return findSuccessor(service, target)
-                .map(next -> "the new service %s starts without it".formatted(next.name()))
-                .or(() -> proposal.prunes() ? Optional.of("the service is removed") : Optional.empty());
+                .map(next -> DataText.SUCCESSOR_LACKS_DATA.format(next.name()))
+                .or(() -> proposal.prunes() ? Optional.of(DataText.SERVICE_IS_REMOVED.format()) : Optional.empty());
     }
 
     private LeftData leave(ServiceMounts service, Mounted data, String change) {
         return new LeftData(
-                "service " + service.name(),
+                DataText.THE_SERVICE.format(service.name()),
                 data.describe(),
                 change,
                 "keep the service; or, in its successor, "
@@ -146,9 +147,9 @@ final class RemovedServices {
     private LeftData leave(Volume volume) {
         DataLocation location = DataLocation.ofVolume(volume.name());
         return new LeftData(
-                "stack " + proposal.stack(),
+                DataText.THE_STACK.format(proposal.stack()),
                 location.describe(),
-                "no service of the file mounts it",
+                DataText.NOT_IN_FILE.format(),
                 "mount `%1$s`, with `%1$s: {name: \"%2$s\"}` in the top-level `volumes`"
                         .formatted(MountChanges.keyOf(volume.name(), proposal.stack()), volume.name()),
                 List.of(volume.name()),

@@ -4,6 +4,7 @@ import io.panal.api.model.Node;
 import io.panal.api.model.Secret;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.KeeperText;
 import io.panal.api.volume.Repositories;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.access.Deployer;
@@ -122,9 +123,7 @@ record VolumeSnapshots(
                 return question.read(setup);
             }
             throw new HttpRefusal(
-                    409,
-                    "node %s is down, and the snapshots of volume %s are in a directory of that node: try again when it is back"
-                            .formatted(node.get().hostname(), name));
+                    409, KeeperText.REPOSITORY_NODE_DOWN.format(node.get().hostname(), name));
         }
         VolumeInquiries.Response response = swarm.queryVolume(node.get().id(), question);
         if (!response.error().isEmpty()) {
