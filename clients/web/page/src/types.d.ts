@@ -44,7 +44,7 @@ interface Session {
     machines: Machine[];
     /** One manager of each swarm that the map does not show. */
     otherSwarms: string[];
-    lesson: null | { name: string; step: number; passed: number[]; begun: number[]; check: null | { step: number; passed: boolean; message: string; at: string } };
+    lesson: null | { name: string; step: number; passed: number[]; begun: number[]; machines: Record<string, string>; check: null | { step: number; passed: boolean; message: string; at: string } };
     /** The name of the student who created it; empty for a teacher. */
     student: string;
     /** The teacher may look into the terminals. */

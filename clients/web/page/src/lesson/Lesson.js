@@ -9,6 +9,7 @@ import { Menu } from '../parts/Menu.js';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
 import { language, localize, say } from '../words.js';
+import { renameMachines } from './actions.js';
 import { Choice } from './Choice.js';
 import { Text } from './Text.js';
 
@@ -142,6 +143,7 @@ export function Lesson({ session, live, run }) {
     const step = course?.steps[at];
     if (!course || !step) return html`<section class="lesson"><span class="spinner" /></section>`;
     const passed = session.lesson?.passed ?? [];
+    const rename = (/** @type {string} */ text) => renameMachines(text, session.lesson?.machines);
     const isDone = !step.verifies || passed.includes(at);
     const isLast = at === course.steps.length - 1;
     // A last page without a check of its own congratulates, which is true only when all checks have passed.
@@ -168,16 +170,16 @@ export function Lesson({ session, live, run }) {
             <${Progress} steps=${course.steps} at=${at} passed=${passed} onTurn=${goToStep} />
         </header>
         <div class="lesson-page" ref=${top} tabindex="0">
-            <h1>${open.length ? say('lesson.unfinished') : step.title}</h1>
+            <h1>${open.length ? say('lesson.unfinished') : rename(step.title)}</h1>
             ${session.state === 'making' &&
             html`<p class="mark busy"><span class="spinner" />${say('lesson.making')}${session.step && ': ' + say('session.step.' + session.step.kind, session.step)}</p>`}
             ${open.length
                 ? html`<${Unfinished} steps=${course.steps} open=${open} onTurn=${goToStep} />`
-                : html`<${Text} text=${step.text} course=${course.name} folder=${step.folder} scope=${scope} machines=${session.machines} run=${run} />`}
+                : html`<${Text} text=${rename(step.text)} course=${course.name} folder=${step.folder} scope=${scope} machines=${session.machines} run=${run} />`}
             ${step.hint &&
             html`<details key=${at} class="lesson-hint">
                 <summary>${say('lesson.hint')}</summary>
-                <${Text} text=${step.hint} course=${course.name} folder=${step.folder} scope=${scope} machines=${session.machines} run=${run} />
+                <${Text} text=${rename(step.hint)} course=${course.name} folder=${step.folder} scope=${scope} machines=${session.machines} run=${run} />
             </details>`}
         </div>
         <footer>

@@ -41,6 +41,9 @@ export function machineOf(name, machines) {
     return machines[host ? Number(host[1]) - 1 : 0]?.name ?? '';
 }
 
+/** Puts the session's machines in place of the lesson's, as the server does in scripts. @param {string} text @param {Record<string, string>} [choices] */
+export const renameMachines = (text, choices = {}) => text.replace(/\b(manager|worker)[1-9]\d?\b/g, (name) => choices[name] ?? name);
+
 /** Matches a placeholder for a command's output on a machine: `{{TOKEN = manager1: docker swarm join-token -q worker}}`. */
 const ANSWER = /\{\{\s*(\w+)\s*=\s*([A-Za-z0-9-]+)\s*:\s*(.+?)\s*\}\}/g;
 

@@ -4,11 +4,14 @@ import io.panal.machines.model.CommandResult;
 import io.panal.machines.model.MachineName;
 import io.panal.web.lesson.MachineShell;
 import io.panal.web.play.FaultSetting;
+import io.panal.web.play.LessonNames;
+import io.panal.web.play.LessonProgress;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.SessionView.MachineView;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,7 +42,7 @@ public record LessonMachines(PlaySession session) implements MachineShell {
                 "-c",
                 MERGED_OUTPUT_WRAPPER,
                 "lesson",
-                script);
+                rename(script));
         CommandResult execution = session.shell().run(name, command, InputStream.nullInputStream());
         return new ScriptResult(execution.status(), execution.output());
     }
@@ -53,8 +56,16 @@ public record LessonMachines(PlaySession session) implements MachineShell {
         }
     }
 
-    /// Returns the machine that a lesson means: if none is called `manager2`, the second manager, as in the page.
-    private String resolve(String name) throws IOException {
+    /// Replaces the lesson's names of machines by those that were chosen for them.
+    private String rename(String text) {
+        return LessonNames.replace(
+                text, session.record().lesson().map(LessonProgress::machines).orElse(Map.of()));
+    }
+
+    /// Returns the machine that a lesson means, as the page does. If none is called `manager2` and none was chosen
+    /// when the step began, that is the second manager.
+    private String resolve(String lessonName) throws IOException {
+        String name = rename(lessonName);
         List<MachineView> machines = session.view().machines();
         Matcher byRole = NAME_BY_ROLE.matcher(name);
         if (!byRole.matches()

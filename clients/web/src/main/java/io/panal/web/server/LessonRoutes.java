@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.RefusalText;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -10,10 +11,12 @@ import io.panal.web.lesson.Courses;
 import io.panal.web.lesson.InvalidCourseException;
 import io.panal.web.lesson.LessonCourse;
 import io.panal.web.lesson.LocalizedText;
+import io.panal.web.play.LessonNames;
 import io.panal.web.play.LessonProgress;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.SessionStep;
 import io.panal.web.play.SessionTemplate;
+import io.panal.web.play.SessionView.MachineView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,7 +174,9 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         call.exchange().setDisconnectListener(() -> {});
         boolean isFirst = begunSteps(session, course).isEmpty();
         Optional<String> foregroundCommand = Optional.empty();
-        if (session.selectLessonStep(course.name(), requested.step())) {
+        boolean isNew = session.selectLessonStep(course.name(), requested.step());
+        chooseMachines(session, course);
+        if (isNew) {
             CourseRunner runner = new CourseRunner(course, new LessonMachines(session));
             try {
                 if (isFirst) {
@@ -184,6 +189,18 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         }
         gate.notifyChanged(session);
         JsonRecords.respond(call.exchange(), 200, Map.of("run", foregroundCommand.orElse("")));
+    }
+
+    /// Stores which machines of the session stand for those of the lesson's template.
+    private void chooseMachines(PlaySession session, LessonCourse course) throws IOException {
+        List<SessionTemplate.Member> members = gate.playground()
+                .templates()
+                .find(course.template())
+                .map(SessionTemplate::machines)
+                .orElse(List.of());
+        List<MachineView> machines = session.view().machines();
+        session.updateLessonProgress(now ->
+                now.map(progress -> progress.withMachines(LessonNames.choose(progress.machines(), members, machines))));
     }
 
     /// Copies the lesson's files into the machines. After a failure, the lesson has not begun.
@@ -226,6 +243,7 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         LessonProgress progress = requireProgress(session);
         LessonCourse course = requireCourse(progress.name());
         requireStep(course, progress.step());
+        chooseMachines(session, course);
         Verdict verdict;
         try {
             verdict = new CourseRunner(course, new LessonMachines(session))
@@ -252,7 +270,7 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         requireStep(course, step);
         CourseRunner runner = new CourseRunner(course, new LessonMachines(session));
         if (!runner.canSkipTo(step)) {
-            throw new HttpRefusal(409, "this course has no solutions for its steps: start again with the first step");
+            throw new HttpRefusal(409, RefusalText.LESSON_WITHOUT_SOLUTIONS.format());
         }
         SessionTemplate template = gate.playground().templates().requireByName(course.template());
         session.recreateFrom(template, () -> {
