@@ -1,6 +1,7 @@
 // The overview, a stack's page and `panal doctor` say the same of a stack in trouble.
 import { strict as assert } from 'node:assert';
-import { afterEach, describe, test } from 'node:test';
+import { existsSync, readFileSync } from 'node:fs';
+import { after, afterEach, before, describe, test } from 'node:test';
 import { eventually } from '../browser.mjs';
 import { open, page, run, until } from '../shared.mjs';
 
@@ -59,4 +60,54 @@ describe('conditions', () => {
         await open();
         await page.locator('.counts li', { hasText: 'services' }).getByText('0 / 1').waitFor();
     });
+});
+
+const RECORDED = new URL('../../../target/problem-cases.json', import.meta.url);
+/** @type {{ kind: string, service: string, doctor: string, response: { problems: import('../../src/dashboard/Problems.js').Problem[] } }[]} */
+const cases = existsSync(RECORDED) ? JSON.parse(readFileSync(RECORDED, 'utf8')) : [];
+/** Removes what the page adds to a sentence or takes from it. @param {string} text */
+const normalize = (text) => text.toLowerCase().replace(/[`\s]/g, '');
+
+// ProblemCases records the leader's response in a swarm with each kind of problem. Here they replace those about a real stack.
+describe('each kind of problem', { skip: !cases.length && 'PlayIT has not recorded the cases' }, () => {
+    let serviceId = '';
+    let body = '';
+    before(async () => {
+        await deploy('sleep 900', 'deploy: {update_config: {monitor: 1s}}');
+        await reaches('well');
+        serviceId = (await until('/engine/services/judged_web', Boolean)).ID;
+        await page.route('**/api/sessions/*/problems', (route) => route.fulfill({ contentType: 'application/json', body }));
+    });
+    after(async () => {
+        await page.goto('about:blank');
+        await page.unroute('**/api/sessions/*/problems');
+        await run('panal stack rm judged');
+    });
+
+    for (const { kind, service, doctor, response } of cases) {
+        test(`the overview and the stack's page say what doctor says of a problem with ${kind}`, async () => {
+            body = JSON.stringify(response).replaceAll(service, serviceId);
+            const wrong = [...doctor.matchAll(/^( *)WRONG +(\w+): (.*) \((\w+), began .*\)\n +> (.*)/gm)].map(([, indent, check, cause, severity, remedy]) => ({ isRoot: !indent, check, cause, severity, remedy }));
+            assert.ok(wrong.some(({ check }) => check === kind), doctor);
+            assert.ok(response.problems.every(({ explanation }) => explanation?.Reason?.Kind !== 'QUOTATION' && explanation?.Remedy?.Kind !== 'QUOTATION'), 'a sentence has no kind');
+
+            await open();
+            await page.locator('.trouble').first().waitFor();
+            const roots = wrong.filter(({ isRoot }) => isRoot);
+            const cards = (await page.locator('.trouble').allInnerTexts()).map(normalize);
+            assert.equal(cards.length, roots.length);
+            for (const { cause, remedy } of roots) assert.ok(cards.some((card) => card.includes(normalize(cause)) && card.includes(normalize(remedy))), cause);
+            assert.equal(await page.locator('.verdict').count(), 0);
+
+            const ofStack = wrong.filter(({ cause }) => cause.includes('judged'));
+            const level = ofStack.some(({ severity }) => severity === 'critical') ? 'bad' : ofStack.length ? 'warn' : 'good';
+            const row = '.lines li:has(a[href$="/stacks/judged"])';
+            assert.equal(await kindOf(row + ' .mark'), level);
+            await page.locator(row + ' a').click();
+            await page.locator('.stack-status.' + level).waitFor();
+            const text = normalize(await page.locator('main').innerText());
+            for (const { cause } of ofStack) assert.ok(text.includes(normalize(cause)), cause);
+            assert.equal((await page.locator('.trouble').count()) > 0, ofStack.length > 0);
+        });
+    }
 });

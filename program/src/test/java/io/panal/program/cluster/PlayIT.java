@@ -87,6 +87,9 @@ class PlayIT {
         String named = System.getProperty("panal.pages", "");
         Stream<String> files = named.isEmpty() ? listBrowserTests() : Stream.of(named.split(","));
         Files.deleteIfExists(PageServer.PAGE.resolve("../target/presses"));
+        if (named.isEmpty() || named.contains("conditions")) {
+            ProblemCases.write();
+        }
         try (PageServer server = serve(directory);
                 var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<List<DynamicTest>> lessons = scope.submit(() -> named.isEmpty() ? runLessonTests() : List.of());
