@@ -4,7 +4,7 @@ addWords({
     'stacks.none': ['No stacks yet. A stack is an application that one compose file describes.', 'Aún no hay stacks. Un stack es una aplicación descrita en un archivo de compose.'],
     'stacks.noServices': ['No service belongs to a stack called {name}.', 'Ningún servicio pertenece a un stack llamado {name}.'],
     'stacks.troubled': ['{troubled} of {all} in trouble', '{troubled} de {all} con problemas'],
-    'stacks.file': ['Compose file', 'Archivo de compose'],
+    'stacks.file': ['Compose file', 'Compose'],
     'stacks.remove': ['Remove', 'Eliminar'],
     'stacks.removeAsk': ['Remove the stack {name}?', '¿Eliminar el stack {name}?'],
     'stacks.removeWhat': [

@@ -30,13 +30,14 @@ public enum KeeperText implements ReasonKind {
             "the request for a volume cannot be read: do all nodes run the same version?",
             "no se puede leer la petición de un volumen: ¿ejecutan todos los nodos la misma versión?"),
     LAST_ROUND_FAILS(
-            "its standby cannot finish its last round: {*}", "su réplica no puede terminar su última ronda: $1"),
-    LAST_ROUND_RUNS("its standby finishes its last round", "su réplica está terminando su última ronda"),
+            "its standby cannot finish its last round: {*}",
+            "su copia en espera no puede terminar su última ronda: $1"),
+    LAST_ROUND_RUNS("its standby finishes its last round", "su copia en espera termina su última ronda"),
     ROUND_COPY_MISSING("the round's copy of the volume is missing", "falta la copia del volumen de esta ronda"),
     STANDBY_DISK_BROKEN("its disk takes no writes: {*}", "su disco no admite escrituras: $1"),
     ROUND_MADE_ALREADY(
             "the standby has made round {} already, for another order",
-            "la réplica ya ha hecho la ronda $1, por otra orden"),
+            "la copia en espera ya hizo la ronda $1, por otra orden"),
     STANDBY_LACKS_IMAGE("its node cannot get image {} ({*})", "su nodo no consigue la imagen $1 ($2)"),
     OWNER_LACKS_ORDER(
             "the volume's node lacks the volume, or the order to send it: check its connection to the managers",

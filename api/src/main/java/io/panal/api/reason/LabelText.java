@@ -29,7 +29,7 @@ public enum LabelText implements ReasonKind {
             "solo se copia un volumen fijado, y este servicio no lo fija: usa un volumen local con nombre, sin driver_opts ni pin=false, y una sola réplica o {{.Task.Slot}} en el nombre"),
     STANDBY_NEEDS_PIN(
             "only a pinned volume has a standby, and this service does not pin it: use a named local volume without driver_opts or pin=false, and one replica or {{.Task.Slot}} in the name",
-            "solo un volumen fijado tiene réplica en espera, y este servicio no lo fija: usa un volumen local con nombre, sin driver_opts ni pin=false, y una sola réplica o {{.Task.Slot}} en el nombre"),
+            "solo un volumen fijado tiene copia en espera, y este servicio no lo fija: usa un volumen local con nombre, sin driver_opts ni pin=false, y una sola réplica o {{.Task.Slot}} en el nombre"),
     BELOW_MIN("it is below min", "es menor que min"),
     BELOW_ONE("it must be at least 1", "debe ser al menos 1"),
     SLEEP_NEEDS_ZERO("only a service with min 0 sleeps", "solo duerme un servicio con min 0"),
