@@ -4,6 +4,7 @@ import { after, afterEach, beforeEach, test } from 'node:test';
 import { callsTo, eventually, handsOn, hasNoBarriers, openBrowser, screen, sees, type } from './browser.mjs';
 
 const TIMEOUT_MS = 180_000;
+const DRAIN_STEP = 1;
 const MACHINES = ['node1', 'node2', 'node3'];
 
 const browser = await openBrowser({ viewport: { width: 1600, height: 1000 } });
@@ -92,6 +93,7 @@ test('a swarm without a majority says so, and its machines keep their roles and 
     await choose('Faults of node3', 'Cut the power');
 
     await map.getByRole('alert').getByText(/not have a leader|majority/).waitFor();
+    assert.doesNotMatch(await map.innerText(), /rpc error/);
     await card('node2').getByText('Manager', { exact: true }).waitFor();
     await card('node1').getByText('Worker').waitFor();
     for (const name of ['node1', 'node2']) await card(name).getByRole('link', { name: '8000' }).waitFor();
@@ -130,6 +132,20 @@ test("a lesson's command for manager1 runs on the first manager, or says why not
     await click('Next');
     await click('Check');
     await page.locator('.lesson-answer', { hasText: 'Not yet' }).waitFor();
+});
+
+test("a lesson's texts and checks get the names of the session's machines", async () => {
+    await run('docker swarm init', 'node2');
+    await join('node3', 'worker', 'node2');
+    await until('', (now) => now.machines[2].role === 'worker');
+    await browser.ask('PUT', api + '/lesson', { name: 'managing', step: DRAIN_STEP });
+    await join('node1', 'worker', 'node2');
+    await until('', (now) => now.machines[0].role === 'worker');
+
+    await click('Check');
+
+    await page.locator('.lesson-answer', { hasText: 'node1 still takes tasks' }).waitFor();
+    await page.locator('.lesson-page pre', { hasText: 'docker node update --availability drain node1' }).waitFor();
 });
 
 test("a check's late answer is not shown under the next step, and choosing another lesson can be cancelled", async () => {
