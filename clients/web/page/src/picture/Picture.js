@@ -6,6 +6,7 @@ import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { capitalize } from '../parts/sentence.js';
+import { withoutRpcCodes } from '../server.js';
 import { say } from '../words.js';
 import { Details } from './Details.js';
 import { LogsDialog } from './LogsDialog.js';
@@ -84,7 +85,7 @@ export function Picture({ scope, live, rights, link, decisions = [] }) {
                 onInput=${(/** @type {any} */ event) => (view.search.value = event.currentTarget.value)} />`}
             ${rights.change && html`<a class="button small" href=${link('stacks', '+')}><${Icon} name="upload" />${say('picture.deploy')}</a>`}
         </div>
-        ${!picture.reachable && html`<p class="picture-lost mark bad" role="alert">${say('picture.lost')} ${picture.message && capitalize(reasonOf(picture.messageReason))}</p>`}
+        ${!picture.reachable && html`<p class="picture-lost mark bad" role="alert">${say('picture.lost')} ${picture.message && capitalize(withoutRpcCodes(reasonOf(picture.messageReason)))}</p>`}
         <div class="picture-body">
             <${Services} view=${view} />
             <div class="picture-drawing">
