@@ -2,7 +2,7 @@
 
 Three managers and a worker run on this host's kernel. The worker has a fenced PostgreSQL and, in a directory, its backups; a manager has
 the standby. On each node a writer finds the database by its name for each row. A stranger asks each node and a moving address for pages, at
-published ports and at a route. A deployer and a viewer have keys, and one service sleeps.
+published ports and at a route. A deployer and a viewer have keys, and one service sleeps. A capture reads all packets between the nodes.
 """
 import contextlib
 import http.client
@@ -15,6 +15,7 @@ import time
 import dashboard
 import failover
 import repository
+from capture import TUNNELLED, Capture
 from servers import LAN, MIRROR, STRANGER, WORK, Server, each, eventually, expect, run, same, say
 
 SERVERS = *MANAGERS, WORKER = [Server(number, is_virtual=False, is_on_lan=True) for number in (6, 7, 8, 9)]
@@ -71,6 +72,13 @@ until [ -e /out/stop ]; do
 done
 touch /out/stopped
 exec sleep infinity
+"""
+# What a capture must never find, and what it may find only until the swarm has moved into the tunnels.
+SEALED_TEXT, PLAIN_TEXTS = "a text on an encrypted network", ["insert into rows", "nginx"]
+SENDER = f"""
+while sleep 1; do
+    for address in $(getent ahostsv4 tasks.sender | cut -d ' ' -f 1 | uniq); do echo {SEALED_TEXT} >/dev/udp/$address/9; done
+done
 """
 
 
@@ -161,6 +169,7 @@ def create_swarm():
         server.copy(FORMER)
         server.sh(f"apt-get install -y ./{FORMER.name}; mkdir /srv/writer; docker pull -q postgres; docker pull -q nginx")
         server.write("/srv/writer/write", WRITER)
+        server.write("/srv/writer/send", SENDER)
 
     each(SERVERS, install)
     first = MANAGERS[0]
@@ -186,6 +195,9 @@ def deploy():
     ask("select 1")
     first.docker("service create -q --name shop_writer --mode global --network shop_default --hostname {{.Node.Hostname}} "
                  "--mount type=bind,source=/srv/writer,target=/out --entrypoint bash postgres /out/write")
+    first.docker("network create -d overlay --opt encrypted sealed")
+    first.docker("service create -q --name sender --mode global --network sealed "
+                 "--mount type=bind,source=/srv/writer,target=/out --entrypoint bash postgres /out/send")
     eventually(lambda: same(len(containers()), 1 + 4 + 2 * len(SERVERS), "the containers"), 120)
     ROOT.write_text(first.panal("route ca"))
     each(SERVERS, lambda server: eventually(lambda: visit(server.address, 443), 60))
@@ -322,6 +334,28 @@ def is_healthy(server):
     same([line for line in report if not line.startswith(expected)], [], f"what panal doctor finds on {server.name}")
 
 
+def count_sealed_datagrams(server):
+    """The datagrams that have reached the server's task on the encrypted network."""
+    counters = server.docker(f"exec {server.docker('ps -q -f name=sender')} grep ^Udp: /proc/net/snmp").splitlines()
+    return int(dict(zip(*(line.split() for line in counters)))["NoPorts"])
+
+
+def check_tunnels(capture, visitors):
+    """Waits until the swarm has switched by itself, and then reads the traffic of further requests and rows."""
+    each(SERVERS, lambda server: eventually(lambda: expect(":4789" not in server.sh("ss -Hlun"), f"{server.name} still takes packets in clear"), 180))
+    before = capture.take_counts()
+    expect(all(before[text] for text in PLAIN_TEXTS), f"the capture has not seen the traffic of the former release: {before}")
+    requests, rows, datagrams = [len(visitor.seconds) for visitor in visitors], len(written()), each(SERVERS, count_sealed_datagrams)
+    eventually(lambda: expect(len(written()) > rows + 100 and all(len(visitor.seconds) > count + 100 for visitor, count in zip(visitors, requests)),
+                              "too few rows and requests pass the tunnels"), 120)
+    expect(all(count_sealed_datagrams(server) > count for server, count in zip(SERVERS, datagrams)), "the encrypted network carries nothing")
+    after = capture.take_counts()
+    same(before[SEALED_TEXT], 0, "the readable packets of the encrypted network during the upgrade")
+    same([text for text in capture.texts if after[text]], [], "the texts that are readable after the upgrade")
+    expect(after[TUNNELLED], "no packet of WireGuard passes")
+    say(f"  the swarm has moved into the tunnels: {after[TUNNELLED]} packets of WireGuard since, and none readable")
+
+
 def check_failover(rows):
     """Cuts the worker off until the standby has taken over, and then moves the volume back to its backups."""
     successor = failover.await_standby(SERVERS)
@@ -352,14 +386,18 @@ def upgrade():
     say(f"  a swarm of {previous} runs")
     lasting = containers() - containers("shop_changing")
     visitors = [Visitor(address) for address in (ADDRESS, *(server.address for server in SERVERS))]
+    capture = Capture([server.address for server in SERVERS], [SEALED_TEXT, *PLAIN_TEXTS])
     try:
+        capture.start()
         each(visitors, Visitor.start)
         eventually(lambda: same(len({row.partition("/")[0] for row in written()}), len(SERVERS), "writers that have written"), 60)
         saved = written()
         snapshots = [back_up()]
         snapshots += [upgrade_nodes(version), back_up()]
+        check_tunnels(capture, visitors)
         each(SERVERS, lambda server: server.sh("cd /srv/writer; touch stop; timeout 60 sh -c 'until [ -e stopped ]; do sleep 0.2; done'"))
     finally:
+        capture.is_running = False
         for visitor in visitors:
             visitor.is_wanted = False
     each(visitors, Visitor.join)
