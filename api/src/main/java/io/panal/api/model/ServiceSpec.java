@@ -129,6 +129,25 @@ public record ServiceSpec(
         return new ServiceSpec(name, labels, taskTemplate, next, updateConfig, rollbackConfig, networks, endpointSpec);
     }
 
+    /// Returns a copy whose strategies are as Docker reports them.
+    public ServiceSpec withReportedStrategies() {
+        return withStrategies(
+                updateConfig.map(UpdateConfig::withDockerDefaults),
+                rollbackConfig.map(UpdateConfig::withDockerDefaults));
+    }
+
+    /// Returns a copy with the stored update strategy, if a client has only sent back what was reported of it.
+    /// Otherwise `service scale` would turn a missing failure action and order into Docker's defaults.
+    public ServiceSpec withUnchangedStrategyOf(ServiceSpec stored) {
+        return updateConfig.equals(stored.updateConfig.map(UpdateConfig::withDockerDefaults))
+                ? withStrategies(stored.updateConfig, rollbackConfig)
+                : this;
+    }
+
+    private ServiceSpec withStrategies(Optional<UpdateConfig> update, Optional<UpdateConfig> rollback) {
+        return new ServiceSpec(name, labels, taskTemplate, mode, update, rollback, networks, endpointSpec);
+    }
+
     /// Returns a copy whose tasks differ from this spec's, as after `service update --force`.
     public ServiceSpec withForcedUpdate() {
         var forced = new TaskSpec(
@@ -227,7 +246,18 @@ public record ServiceSpec(
             Order order) {
         public UpdateConfig {
             failureAction = failureAction == null ? FailureAction.UNSET : failureAction;
-            order = order == null ? Order.STOP_FIRST : order;
+            order = order == null ? Order.UNSET : order;
+        }
+
+        /// Returns the strategy as Docker reports it, with Docker's defaults for a missing action and order.
+        public UpdateConfig withDockerDefaults() {
+            return new UpdateConfig(
+                    parallelism,
+                    delay,
+                    failureAction == FailureAction.UNSET ? FailureAction.PAUSE : failureAction,
+                    monitor,
+                    maxFailureRatio,
+                    order == Order.UNSET ? Order.STOP_FIRST : order);
         }
 
         /// Returns a copy with another delay between task updates and another period of monitoring for
@@ -274,21 +304,24 @@ public record ServiceSpec(
         /// Stops the old task before an update starts the new task.
         STOP_FIRST,
         /// Keeps the old task running until the update's new task is ready.
-        START_FIRST;
+        START_FIRST,
+        /// Starts first where a release would stop a whole site, and otherwise stops first. Clients see
+        /// `stop-first`.
+        UNSET;
 
-        /// Returns the Engine API's name: `stop-first` or `start-first`.
+        /// Returns the Engine API's name: `stop-first` or `start-first`; empty for [#UNSET].
         @JsonValue
         public String word() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+            return this == UNSET ? "" : name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
-        /// Parses an update order, ignoring case; an empty string means `stop-first`.
+        /// Parses an update order, ignoring case.
         ///
         /// @throws IllegalArgumentException if the name is unknown
         @JsonCreator
         public static Order of(String word) {
             return word.isEmpty()
-                    ? STOP_FIRST
+                    ? UNSET
                     : valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
         }
     }

@@ -161,9 +161,12 @@ final class Invariants {
         }
     }
 
-    /// Returns whether the service's updates or rollbacks use the order `start-first`.
+    /// Returns whether the service's updates or rollbacks use the order `start-first`, or a release may.
     private static boolean isStartFirst(ServiceSpec spec) {
-        return spec.updateConfig()
+        boolean isLeftToRelease = !spec.routeClaim().routes().isEmpty()
+                && spec.updateConfig().stream().allMatch(config -> config.order() == ServiceSpec.Order.UNSET);
+        return isLeftToRelease
+                || spec.updateConfig()
                         .filter(config -> config.order() == ServiceSpec.Order.START_FIRST)
                         .isPresent()
                 || spec.rollbackConfig()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.api.model.Problem;
 import io.panal.api.model.Service;
+import io.panal.api.model.ServiceSpec.UpdateConfig;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.core.health.Observation;
@@ -79,6 +80,99 @@ class FailedReleasesTest {
         shop.expect(0, 3, Fault.NONE);
         assertThat(shop.images("web")).containsOnly("web:3");
         assertThat(problems()).isEmpty();
+    }
+
+    static Stream<Arguments> earlyFaultsWithoutAnOrder() {
+        return Stream.of(Fault.values())
+                .filter(fault -> fault != Fault.NONE && fault != Fault.EXITS_AFTER_THE_MONITOR)
+                .filter(fault -> fault != Fault.EXITS_AT_ONCE)
+                .flatMap(fault -> Stream.of(
+                                "", "update_config: {delay: 1s}", "replicas: 2\n      update_config: {parallelism: 0}")
+                        .map(line -> Arguments.of(fault, line)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("earlyFaultsWithoutAnOrder")
+    void aFailedReleaseNeverStopsTheOnlyTasksOfASite(Fault fault, String settings) {
+        ReleasedShop shop = deployFirst(settings);
+        List<Task> before = shop.serving("web");
+
+        shop.expect(1, 2, fault, "--timeout=3m");
+        world.advance(Duration.ofMinutes(1));
+
+        assertThat(shop.serving("web"))
+                .extracting(Task::id)
+                .isEqualTo(before.stream().map(Task::id).toList());
+    }
+
+    /// Deploys a new version of a service, and returns the most tasks of it that have run at once.
+    private int countOverlap(String service) {
+        String file = "services: {web: {image: 'web:%d', " + service + "}}\nvolumes: {data: {}}";
+        assertThat(client.deploy(file.formatted(1))).as(client::takeOutput).isZero();
+        assertThat(client.deploy(file.formatted(2), "--detach")).isZero();
+        int most = 0;
+        for (int step = 0; step < 3000; step++) {
+            world.advance(Duration.ofMillis(10));
+            most = Math.max(most, swarm.runningTasks().size());
+        }
+        assertThat(client.expect(0, "stack history --format {{.Verdict}} shop")).startsWith("succeeded\nsucceeded");
+        return most;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            2 | deploy: {labels: {io.panal.https: 'shop.test:80'}}
+            2 | deploy: {labels: {io.panal.https: 'shop.test:80'}}, volumes: ['/etc:/data:ro'], tmpfs: [/tmp]
+            1 | deploy: {labels: {io.panal.https: 'shop.test:80'}, update_config: {order: stop-first}}
+            1 | deploy: {labels: {io.panal.https: 'shop.test:80'}}, volumes: ['/etc:/data']
+            1 | deploy: {labels: {io.panal.https: 'shop.test:80'}}, volumes: ['data:/data']
+            1 | ports: ['80:80']
+            2 | deploy: {labels: {io.panal.https: 'shop.test:80'}, replicas: 2}
+            """)
+    void onlyASiteThatWritesNoFilesRunsTwiceUnasked(int most, String service) {
+        assertThat(countOverlap(service)).isEqualTo(most);
+    }
+
+    @Test
+    void aSiteThatFitsOnlyOnceIsStoppedFirst() {
+        String node = swarm.machines().getLast().name();
+        long memory = swarm.view()
+                .nodes()
+                .require(swarm.machines().getLast().id())
+                .description()
+                .orElseThrow()
+                .resources()
+                .memoryBytes();
+
+        assertThat(countOverlap("""
+                        deploy: {labels: {io.panal.https: 'shop.test:80'}, placement: {constraints: [node.hostname==%s]},
+                        resources: {reservations: {memory: '%d'}}}""".formatted(node, memory / 3 * 2).replace('\n', ' ')))
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aScalingAndAPatchLeaveTheChoicesOfAReleaseOpen() {
+        ReleasedShop shop = deployFirst("update_config: {delay: 1s}");
+        Optional<UpdateConfig> stored = shop.service("web").spec().updateConfig();
+
+        client.expect(0, "service scale shop_web=2");
+        client.expect(0, "route maintenance on --stack shop");
+
+        assertThat(shop.service("web").spec().updateConfig()).isEqualTo(stored);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"order: stop-first", "failure_action: pause"})
+    void aFileThatNewlyStatesDockersDefaultChangesTheService(String setting) {
+        deployFirst("");
+        var shop = new ReleasedShop(swarm, client, "update_config: {%s}".formatted(setting));
+
+        shop.expect(0, 1, Fault.NONE);
+
+        assertThat(shop.service("web").spec().updateConfig()).isPresent();
+        client.takeChanges();
+        shop.expect(0, 1, Fault.NONE);
+        assertThat(client.takeChanges()).isEmpty();
     }
 
     @Test

@@ -56,10 +56,10 @@ class ReleaseChaosTest {
             swarm = seed % 4 == 0 ? SimulatedSwarm.of(world, 3, 0) : SimulatedSwarm.of(world, 1, 1);
             client = new StackClient(swarm, swarm.machines().getFirst());
             replicas = 1 + random.nextInt(3);
-            String settings = "replicas: %d\n      update_config: {order: %s%s}"
+            String settings = "replicas: %d\n      update_config: {parallelism: 1%s%s}"
                     .formatted(
                             replicas,
-                            random.nextBoolean() ? "start-first" : "stop-first",
+                            seed % 3 == 0 ? "" : random.nextBoolean() ? ", order: start-first" : ", order: stop-first",
                             random.nextInt(4) == 0 ? ", failure_action: rollback" : "");
             steps.add(settings.replaceAll("\\s+", " "));
             shop = new ReleasedShop(swarm, client, settings);

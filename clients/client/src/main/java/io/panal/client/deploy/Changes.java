@@ -133,12 +133,23 @@ record Changes(
         }
         ServiceSpecView previous = new ServiceSpecView(CanonicalSpec.of(service.spec(), networks));
         ServiceSpecView desired = new ServiceSpecView(CanonicalSpec.of(spec, networks));
+        addNewlyStatedDefaults(service.spec(), spec, desired);
         if (previous.equals(desired)
                 || CanonicalSpec.of(ChosenPorts.specWithAssignedPorts(service), networks)
                         .equals(desired)) {
             unchanged.add(name);
         } else {
             services.add(new DeploymentStep.Update(service, spec, previous, desired));
+        }
+    }
+
+    /// Marks a failure action or order as a change if only the file states it. Docker's defaults turn off a
+    /// release's rollback and its choice of the order.
+    private static void addNewlyStatedDefaults(ServiceSpecView stored, ServiceSpecView file, ServiceSpecView desired) {
+        for (String key : List.of("FailureAction", "Order")) {
+            if (file.updateConfig().has(key) && !stored.updateConfig().has(key)) {
+                desired.make("UpdateConfig").put(key, file.updateConfig().at(key));
+            }
         }
     }
 

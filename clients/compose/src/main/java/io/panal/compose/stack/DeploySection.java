@@ -87,7 +87,8 @@ final class DeploySection {
                 section.duration("monitor").filter(time -> !time.isZero()),
                 section.read("max_failure_ratio", "a number from 0 to 1", DeploySection::parseRatio)
                         .orElse(0.0),
-                section.choice("order", List.of(Order.values()), Order::word).orElse(Order.STOP_FIRST)));
+                section.choice("order", List.of(Order.STOP_FIRST, Order.START_FIRST), Order::word)
+                        .orElse(Order.UNSET)));
     }
 
     /// Parses a decimal number from 0 to 1; empty if invalid.

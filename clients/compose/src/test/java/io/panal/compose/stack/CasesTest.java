@@ -8,6 +8,7 @@ import io.panal.api.model.Network.NetworkSpec;
 import io.panal.api.model.Secret.SecretSpec;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.ServiceSpec.FailureAction;
+import io.panal.api.model.ServiceSpec.Order;
 import io.panal.compose.tree.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,13 +62,16 @@ class CasesTest {
         assertThat(plan.networks()).isEqualTo(read(expected.path("networks"), NetworkSpec.class));
         assertThat(plan.configs()).isEqualTo(read(expected.path("configs"), ConfigSpec.class));
         assertThat(plan.secrets()).isEqualTo(read(expected.path("secrets"), SecretSpec.class));
-        // Docker's client fills in `pause`. Panal leaves a missing action out, and reports it so.
+        // Docker's client fills in `pause` and `stop-first`. Panal leaves them out, and reports them so.
         assertThat(plan.services())
                 .usingRecursiveComparison()
                 .withEqualsForType(
                         (mine, dockers) ->
                                 mine == dockers || (mine == FailureAction.UNSET && dockers == FailureAction.PAUSE),
                         FailureAction.class)
+                .withEqualsForType(
+                        (mine, dockers) -> mine == dockers || (mine == Order.UNSET && dockers == Order.STOP_FIRST),
+                        Order.class)
                 .isEqualTo(read(expected.path("services"), ServiceSpec.class));
     }
 

@@ -44,11 +44,19 @@ final class ServiceCalls {
     static ApiResult list(RequestContext context) {
         Filters filters = Filters.of(context.query(), FILTERS);
         boolean defaults = context.query().isSet("insertDefaults");
+        // Only `panal` says `insertDefaults=false` in a list: it sends these specs back, and compares them with files.
+        boolean isAsStored = !context.query().isSet("insertDefaults", true);
         boolean status = context.query().isSet("status");
         Stream<Service> services = context.view().services().all().stream()
                 .filter(service -> context.isVisible(service) && matchesFilters(service, filters));
         Function<Service, ObjectNode> json = service -> {
             ObjectNode node = ApiJson.service(context.view(), service, defaults);
+            if (isAsStored && service.spec().updateConfig().isPresent()) {
+                node.withObjectProperty("Spec")
+                        .set(
+                                "UpdateConfig",
+                                Codec.JSON.tree(service.spec().updateConfig().get()));
+            }
             return status ? node.set("ServiceStatus", ApiJson.serviceStatus(context.view(), service)) : node;
         };
         if (!context.query().isSet("condition")) {

@@ -40,13 +40,9 @@ final class ServiceSpecJson {
         return Bodies.bind(tree, ServiceSpec.class);
     }
 
-    /// Serializes a spec as Docker does, which reports a missing failure action as `pause`.
+    /// Serializes a spec as Docker does, which fills in a missing failure action and order.
     static ObjectNode write(ServiceSpec spec) {
-        ObjectNode tree = (ObjectNode) Codec.JSON.tree(spec);
-        for (String key : List.of("UpdateConfig", "RollbackConfig")) {
-            child(tree, key).ifPresent(config -> putIfAbsent(config, "FailureAction", "pause"));
-        }
-        return tree;
+        return (ObjectNode) Codec.JSON.tree(spec.withReportedStrategies());
     }
 
     /// Creates Docker's error for a service spec without `TaskTemplate` or `ContainerSpec`.
@@ -132,7 +128,9 @@ final class ServiceSpecJson {
                 tree.path("Mode").has("ReplicatedJob") || tree.path("Mode").has("GlobalJob");
         if (isJob
                 && tree.path("UpdateConfig") instanceof ObjectNode update
-                && Bodies.bind(update, ServiceSpec.UpdateConfig.class).equals(ServiceSpec.DEFAULT_UPDATE)) {
+                && Bodies.bind(update, ServiceSpec.UpdateConfig.class)
+                        .withDockerDefaults()
+                        .equals(ServiceSpec.DEFAULT_UPDATE)) {
             tree.remove("UpdateConfig");
         }
     }

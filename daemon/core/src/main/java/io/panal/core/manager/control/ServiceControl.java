@@ -156,10 +156,13 @@ final class ServiceControl {
         if (command.rollback()) {
             return rollBack(service, command, turn, unclaimed);
         }
-        Optional<ServiceSpec> withSubstitute = command.deployment()
+        boolean isRelease = command.deployment()
                 .filter(deployment -> !deployment.id().isEmpty())
-                .flatMap(_ -> SubstitutedImages.keepInDeployment(service, command.spec(), turn.view()));
-        ServiceSpec spec = AnonymousVolumes.forceRenewal(service, withSubstitute.orElse(command.spec()), turn.view());
+                .isPresent();
+        ServiceSpec sent = isRelease ? command.spec() : command.spec().withUnchangedStrategyOf(service.spec());
+        Optional<ServiceSpec> withSubstitute =
+                isRelease ? SubstitutedImages.keepInDeployment(service, sent, turn.view()) : Optional.empty();
+        ServiceSpec spec = AnonymousVolumes.forceRenewal(service, withSubstitute.orElse(sent), turn.view());
         Optional<Response> refusal = ServiceChecks.validate(spec, turn.view(), turn.limits())
                 .or(() -> validateImmutableFields(service, spec))
                 .or(() -> PortAddressChecks.validateUpdate(service.spec(), spec).map(Responses::invalid))
@@ -170,9 +173,6 @@ final class ServiceControl {
         var access = new Revisions.ImageAccess(command.registryAuth(), command.managerDigest());
         Revisions.Choice revision = Revisions.forSpec(service.id(), spec, access, turn);
         Service next = rescheduleJob(service.withUpdatedSpec(spec, revision.id()), turn);
-        boolean isRelease = command.deployment()
-                .filter(deployment -> !deployment.id().isEmpty())
-                .isPresent();
         if (isRelease || revision.id().equals(service.revision())) {
             next = ReleaseFallbacks.findKept(service, turn.view())
                     .map(next::withPreviousSpec)

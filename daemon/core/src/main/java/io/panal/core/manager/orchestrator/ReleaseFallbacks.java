@@ -68,7 +68,7 @@ public final class ReleaseFallbacks {
     }
 
     /// Returns whether the service has a fallback in a release whose verdict is open, or is about to be again.
-    private static boolean has(Service service, View view) {
+    static boolean has(Service service, View view) {
         return history(service, view)
                 .newest()
                 .filter(release -> release.judgement().isOpen() || hasCrashedEarly(service, release, view))

@@ -236,9 +236,13 @@ final class Updater {
                         && !Dependencies.isWaitingForDependency(task))
                 .findFirst();
         if (refused.isPresent() && plan.hasRoom()) {
+            // An order that nobody has asked for must not fail an update for which stop-first has room.
+            boolean isOptional = UpdateOrders.startsFirstByDefault(service, view);
             slot.desired().stream()
                     .filter(outdated::isOutdated)
-                    .filter(old -> PredecessorPlacement.needsPlaceOf(old, refused.get(), view))
+                    .filter(old -> isOptional
+                            ? PredecessorPlacement.fitsAfter(old, refused.get(), view)
+                            : PredecessorPlacement.needsPlaceOf(old, refused.get(), view))
                     .forEach(this::stopWithinBudget);
         }
     }
@@ -509,6 +513,7 @@ final class Updater {
                 .reversed());
         boolean isHeld = !remaining.isEmpty() && holdForDependencies(status);
         Service updating = service.withUpdateStatus(status);
+        Order order = UpdateOrders.startsFirstByDefault(updating, view) ? Order.START_FIRST : configuration.order();
         boolean isPullAwaited = false;
         for (SlotProgress progress : remaining) {
             if (!plan.hasRoom() || (busy >= atOnce && !isMissingMember(progress)) || isHeld) {
@@ -528,7 +533,7 @@ final class Updater {
                 isPullAwaited = true;
                 continue;
             }
-            busy += replace(progress.slot(), configuration.order()) ? 1 : 0;
+            busy += replace(progress.slot(), order) ? 1 : 0;
             if (progress.isUnscheduled()) {
                 // The next turn shows whether the new task has got a node.
                 plan.recheckAt(turn.now());
@@ -645,7 +650,7 @@ final class Updater {
         if (!isFilled) {
             TaskState desired = startFirst ? TaskState.RUNNING : TaskState.READY;
             plan.put(Tasks.inSlot(turn, service, slot.key(), desired).withStartAfter(turn.now()));
-            if (startFirst && mayNeedOldPlace(service)) {
+            if (startFirst && (mayNeedOldPlace(service) || UpdateOrders.startsFirstByDefault(service, view))) {
                 // The next turn shows whether there is another node than the old task's.
                 plan.recheckAt(turn.now());
             }

@@ -46,6 +46,11 @@ public final class PredecessorPlacement {
                         && Candidate.of(node, need, view).refusal(need).isPresent());
     }
 
+    /// Returns whether an old task's node could accept the waiting task once the old task has ended.
+    public static boolean fitsAfter(Task predecessor, Task waiting, View view) {
+        return fitsAfter(predecessor, PlacementRequirements.of(view.revisionOf(waiting)), view);
+    }
+
     /// Returns true if the predecessor's node could accept a new task once the predecessor has ended.
     static boolean fitsAfter(Task predecessor, PlacementRequirements need, View view) {
         Optional<Node> node = predecessor.nodeId().flatMap(at -> view.nodes().find(at));
@@ -65,8 +70,8 @@ public final class PredecessorPlacement {
     }
 
     /// Finds the old task whose node a replacement task should prefer, because that node has already pulled the
-    /// new images. Applies only to a service with one replica, whose old task is stopping or stopped.
-    static Optional<Task> findPrePullingPredecessor(Task waiting, View view) {
+    /// new images. Applies only to a service with one replica, whose old task stops or leaves room beside it.
+    static Optional<Task> findPrePullingPredecessor(Task waiting, PlacementRequirements need, View view) {
         Optional<Service> service = view.services()
                 .find(waiting.serviceId())
                 .filter(found -> found.spec().replicas() == 1);
@@ -75,7 +80,12 @@ public final class PredecessorPlacement {
                 .stream()
                 .filter(task -> task.isAssigned() && !task.status().isFailedPull())
                 .max(Comparator.comparing(task -> task.meta().createdAt()))
-                .filter(last -> !last.isDesired()
-                        && last.status().pull().equals(Optional.of(new TaskStatus.Pull(found.updateId(), "")))));
+                .filter(last -> last.status().pull().equals(Optional.of(new TaskStatus.Pull(found.updateId(), ""))))
+                .filter(last -> !last.isDesired() || fitsBeside(last, need, view)));
+    }
+
+    private static boolean fitsBeside(Task predecessor, PlacementRequirements need, View view) {
+        return predecessor.nodeId().flatMap(view.nodes()::find).stream()
+                .anyMatch(node -> Candidate.of(node, need, view).refusal(need).isEmpty());
     }
 }

@@ -109,7 +109,7 @@ public final class Scheduler {
             return false;
         }
         View view = turn.view();
-        Optional<Node> node = PredecessorPlacement.findPrePullingPredecessor(task, view)
+        Optional<Node> node = PredecessorPlacement.findPrePullingPredecessor(task, need, view)
                 .filter(predecessor -> PredecessorPlacement.fitsAfter(predecessor, need, view))
                 .flatMap(Task::nodeId)
                 .flatMap(view.nodes()::find)
