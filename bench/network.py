@@ -287,9 +287,10 @@ def tunnel_by_hand(pair, work):
         device, other = f"byhand{number}", 1 - number
         with open(f"{work}/{device}", "w") as file:
             file.write(keys[number])
+        run(*enter(node.network, "ip", "link", "del", device), check=False)
+        start(*enter(node.network, "sh", "-c", f"ip link add {device} type wireguard || exec wireguard-go -f {device}"))
+        until(f"{device} exists", lambda: run(*enter(node.network, "wg", "show", device), check=False))
         run(*enter(node.network, "sh", "-ec", f"""
-            ip link del {device} || :
-            ip link add {device} type wireguard || wireguard-go {device} >/dev/null 2>&1
             wg set {device} listen-port 51820 private-key {work}/{device} peer {run("wg", "pubkey", input=keys[other])} \\
                 endpoint {pair[other].address}:51820 allowed-ips 192.168.243.{other + 1}/32
             ip address add 192.168.243.{number + 1}/24 dev {device}
