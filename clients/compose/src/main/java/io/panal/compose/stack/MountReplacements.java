@@ -113,12 +113,12 @@ final class MountReplacements {
         }
         if (!volumes.isEmpty()) {
             String keys = volumes.values().stream().map("`%s:`"::formatted).collect(Collectors.joining(", "));
-            String advice = "add %s below the top-level `volumes`. A volume starts without this host's files;"
+            String advice = "add " + keys + " below the top-level `volumes`. A volume starts without this host's files;"
                     + " to mount a directory of the nodes, write its absolute path instead";
             Place place = project.root().has("volumes")
                     ? project.root().place("volumes")
                     : refusals.getLast().mount().place("source");
-            project.root().findings().addError(new Problem(place, "volumes", advice.formatted(keys)));
+            project.root().findings().addError(new Problem(place, "volumes", advice));
         }
     }
 
