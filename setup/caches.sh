@@ -39,7 +39,7 @@ command_caches() {
     "$java_home/bin/java" $cli_flags -cp "$cli_path" io.panal.program.CommandRehearsal certificates "$keys" >>"$dist/cache.log" 2>&1 || :
     command_cache cli.aot tls "$keys"
     rm -rf "$keys"
-    command_cache machine.jsa machine
+    command_cache stack.aot machine
 }
 
 # daemon_cache FILE BASE ROLE: creates a cache by a training run of a daemon, which another process drives. The daemon changes the

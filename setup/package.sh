@@ -159,7 +159,7 @@ if [ "$architecture" = "$own" ]; then
     say "making the class caches"
     # shellcheck disable=SC2016 # for the inner shell
     unshare --mount --propagation private -- sh -c 'mount --bind "$1" /usr/lib/panal && /usr/lib/panal/panal caches' sh "$home" \
-        && [ -e "$home/cli.aot" ] && [ -e "$home/machine.jsa" ] && [ -e "$home/daemon.aot" ] && [ -e "$home/manager.jsa" ] \
+        && [ -e "$home/cli.aot" ] && [ -e "$home/stack.aot" ] && [ -e "$home/daemon.aot" ] && [ -e "$home/manager.jsa" ] \
         || { tail -n 20 "$home/cache.log" >&2; fail "the class caches could not be made"; }
 else
     # An emulator cannot run the daemon that trains the caches; `panal caches` creates the caches on the server.
@@ -167,9 +167,10 @@ else
         || fail "the program for $architecture does not start under emulation"
     say "started under emulation: $started"
 fi
-# The cache for machines, TLS and stacks has 22 MB, and saves these commands 0.15 s of CPU time.
-rm -f "$home/cache.log" "$home/machine.jsa"
+rm -f "$home/cache.log"
 if [ -n "$unpacked" ]; then
+    # The playground's image does without the cache for stacks, which has 47 MB.
+    rm -f "$home/stack.aot"
     mv "$home" "$output/panal"
     exit
 fi

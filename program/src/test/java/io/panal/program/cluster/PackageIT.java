@@ -25,7 +25,7 @@ class PackageIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     /// Limits the package's installed size, in KiB. Excludes the manual, and containerd, which the distribution
     /// provides.
-    private static final long INSTALLED_KB_MAX = 250_000_000 / 1024;
+    private static final long INSTALLED_KB_MAX = 310_000_000 / 1024;
 
     private static final long MANUAL_KB_MAX = 16_000_000 / 1024;
 
