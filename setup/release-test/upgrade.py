@@ -300,7 +300,7 @@ def update_service(manager, round):
     """`manager` has another release than the leader, and forwards the request and the question of `panal doctor`."""
     manager.docker(f"service update -q --env-add ROUND={round} shop_changing", timeout=300)
     eventually(lambda: same([f"ROUND={round}" in container for container in containers("shop_changing")], [True] * 4, "the updated containers"), 120)
-    eventually(lambda: is_healthy(manager), 120)
+    eventually(lambda: is_healthy(manager, "WRONG  networks: traffic between the nodes is not encrypted yet: WireGuard waits for the upgrade"), 120)
     wake(manager)
     say(f"  updated a service and woke another through {manager.name}")
 
@@ -326,12 +326,12 @@ def upgrade_nodes(version):
     return mixed
 
 
-def is_healthy(server):
+def is_healthy(server, *awaited):
     """The servers have this host's clock and Debian's runc, which no upgrade of Panal changes."""
     report = server.panal("doctor || :").splitlines()
     expect("ok     daemon" in report, f"panal doctor has not examined {server.name}: {report}")
     expected = "ok ", " ", "note   services: service shop_db is fenced", "WRONG  clock: the clock is not synchronised", "WRONG  programs: runc "
-    same([line for line in report if not line.startswith(expected)], [], f"what panal doctor finds on {server.name}")
+    same([line for line in report if not line.startswith((*expected, *awaited))], [], f"what panal doctor finds on {server.name}")
 
 
 def count_sealed_datagrams(server):
