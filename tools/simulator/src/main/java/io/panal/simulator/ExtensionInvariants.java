@@ -29,6 +29,8 @@ final class ExtensionInvariants {
         }
         Map<String, Dependency> dependencies = after.services()
                 .find(task.serviceId())
+                // A rollback returns to a version that has run, though the history may have lost its tasks.
+                .filter(service -> !service.isRolledBack())
                 .map(service -> service.spec().extensions().dependsOn())
                 .orElse(Map.of());
         dependencies.forEach((name, dependency) -> {

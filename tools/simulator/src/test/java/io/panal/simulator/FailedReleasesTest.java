@@ -100,6 +100,7 @@ class FailedReleasesTest {
         shop.expect(1, 2, fault, "--timeout=3m");
         world.advance(Duration.ofMinutes(1));
 
+        assertThat(shop.service("web").isRolledBack()).isTrue();
         assertThat(shop.serving("web"))
                 .extracting(Task::id)
                 .isEqualTo(before.stream().map(Task::id).toList());

@@ -41,6 +41,16 @@ class ReleaseChaosTest {
         new History(754).run();
     }
 
+    @Test
+    void aVersionThatHasRunOnlyForSecondsOfAnUnfinishedReleaseIsNoFallback() {
+        new History(1527).run();
+    }
+
+    @Test
+    void aLostTaskOfAVersionThatNeverRanIsNotKeptAlive() {
+        new History(3630).run();
+    }
+
     private static final class History {
         private final List<String> steps = new ArrayList<>();
         private final SplittableRandom random;

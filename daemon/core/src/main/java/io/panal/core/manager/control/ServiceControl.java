@@ -174,7 +174,7 @@ final class ServiceControl {
         Revisions.Choice revision = Revisions.forSpec(service.id(), spec, access, turn);
         Service next = rescheduleJob(service.withUpdatedSpec(spec, revision.id()), turn);
         if (isRelease || revision.id().equals(service.revision())) {
-            next = ReleaseFallbacks.findKept(service, turn.view())
+            next = ReleaseFallbacks.findKept(service, turn)
                     .map(next::withPreviousSpec)
                     .orElse(next);
         }

@@ -78,7 +78,7 @@ public record HistoryWriter(String stack, Turn turn) {
         List<String> fallbacks = new ArrayList<>(release.get().fallbacks());
         fallbacks.remove(service);
         fallbacks.addAll(
-                ReleaseFallbacks.list(turn.view().serviceNamed(service).stream().toList(), before));
+                ReleaseFallbacks.list(turn.view().serviceNamed(service).stream().toList(), before, turn));
         put(release.get()
                 .withFallbacks(fallbacks)
                 .withServices(
@@ -153,7 +153,7 @@ public record HistoryWriter(String stack, Turn turn) {
                 storeServiceSnapshots(turn.view().servicesOfStack(stack)),
                 List.of(),
                 Outcome.PENDING,
-                ReleaseFallbacks.list(turn.view().servicesOfStack(stack), before)));
+                ReleaseFallbacks.list(turn.view().servicesOfStack(stack), before, turn)));
         trim();
     }
 

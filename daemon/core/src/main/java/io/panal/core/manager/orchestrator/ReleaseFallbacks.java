@@ -11,6 +11,7 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskSpec.RestartPolicy;
 import io.panal.api.model.TaskState;
 import io.panal.core.access.Stacks;
+import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.StackHistory;
 import io.panal.core.store.View;
 import java.time.Instant;
@@ -26,21 +27,22 @@ public final class ReleaseFallbacks {
     /// Returns the names of those services that have a fallback after a release has written them or their stack.
     ///
     /// @param before the state before the request
-    static List<String> list(Collection<Service> services, View before) {
+    static List<String> list(Collection<Service> services, View before, Turn turn) {
         if (!before.supports(Feature.RELEASE_FALLBACKS)) {
             return List.of();
         }
         return services.stream()
                 .filter(service -> before.services().find(service.id()).stream()
-                        .anyMatch(
-                                old -> isWorking(old, before) ? !old.spec().equals(service.spec()) : has(old, before)))
+                        .anyMatch(old ->
+                                isWorking(old, before, turn) ? !old.spec().equals(service.spec()) : has(old, before)))
                 .map(service -> service.spec().name())
                 .toList();
     }
 
     /// Returns the previous spec that a further change must keep, because the present one has not worked yet.
-    public static Optional<ServiceSpec> findKept(Service service, View view) {
-        return has(service, view) && !isWorking(service, view) ? service.previousSpec() : Optional.empty();
+    public static Optional<ServiceSpec> findKept(Service service, Turn turn) {
+        View view = turn.view();
+        return has(service, view) && !isWorking(service, view, turn) ? service.previousSpec() : Optional.empty();
     }
 
     /// Returns what follows a failure of the service's update; never `UNSET`.
@@ -105,7 +107,7 @@ public final class ReleaseFallbacks {
     }
 
     /// Returns whether a service serves with its present spec, or would if its nodes were well.
-    private static boolean isWorking(Service service, View view) {
+    private static boolean isWorking(Service service, View view, Turn turn) {
         if (service.isRolledBack() || service.isAsleep()) {
             return true;
         }
@@ -121,7 +123,20 @@ public final class ReleaseFallbacks {
                         && outcome.isOpen()
                         && outcome.service().equals(service.spec().name()));
         boolean isCrashing = releases.stream().limit(1).anyMatch(newest -> hasCrashedEarly(service, newest, view));
-        return !isBlamed && !isCrashing && (runs(service, view) || hasSucceeded(service, releases, view));
+        boolean isUnproven = releases.stream().limit(1).anyMatch(newest -> isOnTrial(service, newest, view, turn));
+        return !isBlamed
+                && !isCrashing
+                && ((runs(service, view) && !isUnproven) || hasSucceeded(service, releases, view));
+    }
+
+    /// Returns whether a release without a verdict has brought the service's tasks, and none has had a stable run.
+    private static boolean isOnTrial(Service service, StackRelease release, View view, Turn turn) {
+        return release.judgement().verdict() == Verdict.DEPLOYING
+                && has(service, release, view)
+                && view.tasksFrom(service.revision()).stream()
+                        .flatMap(task -> task.pace().runningSince().stream())
+                        .map(turn::adjustForClockJumps)
+                        .allMatch(start -> start.plus(Task.Timing.STABLE_RUN).isAfter(turn.now()));
     }
 
     private static boolean runs(Service service, View view) {

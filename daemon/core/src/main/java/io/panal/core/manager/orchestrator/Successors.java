@@ -26,6 +26,11 @@ final class Successors {
         if (!isUpdating || Jobs.isJob(service) || lost.origin().revision().equals(service.revision())) {
             return false;
         }
+        // A version that was superseded before it ran has never been tried.
+        if (lost.pace().runningSince().isEmpty()
+                && service.previousSpec().filter(view.revisionOf(lost)::matches).isEmpty()) {
+            return false;
+        }
         boolean cannotStart = Dependencies.findUnmet(service, view).isPresent()
                 || (service.isPaused()
                         && view.failuresOf(service.revision()).stream()

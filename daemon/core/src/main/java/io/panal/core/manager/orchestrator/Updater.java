@@ -401,10 +401,12 @@ final class Updater {
         return obstacle.isPresent() && rollsBack(status) ? obstacle : Optional.empty();
     }
 
-    /// Returns a slot's new task if it has long had no node, while its stopped predecessor could run.
+    /// Returns a slot's new task if it has long had no node, while its predecessor could run.
     private Optional<Task> findUnplaceable(SlotProgress progress) {
         Task attempt = progress.attempt().orElseThrow();
-        if (!isWaitingForNode(attempt) || progress.slot().isRunning()) {
+        // Whoever asks for start-first lets the old task serve until there is room.
+        if (!isWaitingForNode(attempt)
+                || (progress.slot().isRunning() && !UpdateOrders.startsFirstByDefault(service, view))) {
             return Optional.empty();
         }
         Instant due = turn.adjustForClockJumps(attempt.meta().createdAt()).plus(PLACEMENT_TIMEOUT);
