@@ -236,6 +236,19 @@ class FailedReleasesTest {
     }
 
     @Test
+    void aServiceWithoutATaskRollsBackIfItsNewTaskWaitsForAFailedService() {
+        ReleasedShop shop = deployFirst("update_config: {order: stop-first}");
+        shop.expect(0, 2, Fault.IS_UNHEALTHY, "--detach");
+        assertThat(world.runUntil(() -> shop.serving("web").isEmpty(), Duration.ofSeconds(10)))
+                .isTrue();
+
+        shop.expect(1, 3, Fault.DEPENDENCY_IS_UNHEALTHY);
+        world.advance(Duration.ofSeconds(20));
+
+        assertThat(shop.images("web")).containsExactly("web:1");
+    }
+
+    @Test
     void aFirstVersionThatNeverWorkedDoesNotReturn() {
         var shop = new ReleasedShop(swarm, client, "");
         shop.expect(1, 1, Fault.IS_UNHEALTHY, "--timeout=1m");

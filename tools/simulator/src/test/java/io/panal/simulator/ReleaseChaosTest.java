@@ -51,6 +51,11 @@ class ReleaseChaosTest {
         new History(3630).run();
     }
 
+    @Test
+    void aTaskOfASupersededVersionStillWaitsForItsDependencies() {
+        new History(6242).run();
+    }
+
     private static final class History {
         private final List<String> steps = new ArrayList<>();
         private final SplittableRandom random;

@@ -116,8 +116,11 @@ public final class Dependencies {
     /// Returns whether a task is of a version that the service has run before its last update.
     private static boolean hasRunBefore(Task.Origin origin, View view) {
         Service service = view.services().require(origin.serviceId());
-        return !Jobs.isJob(service)
-                && (service.isRolledBack() || !origin.revision().equals(service.revision()));
+        boolean isPrevious = !origin.revision().equals(service.revision())
+                && view.revisions().find(origin.revision()).stream()
+                        .anyMatch(old ->
+                                service.previousSpec().filter(old::matches).isPresent());
+        return !Jobs.isJob(service) && (service.isRolledBack() || isPrevious);
     }
 
     /// Returns whether a service or a job without a schedule has a failed or lost task that nothing replaces.

@@ -388,7 +388,13 @@ final class Updater {
     /// Returns why an update that rolls back cannot go on, although none of its tasks has failed. Other updates
     /// wait, because they would pause in vain.
     private Optional<String> findObstacle(UpdateStatus status, List<SlotProgress> tried) {
-        Optional<String> obstacle = (status.isHeld()
+        boolean hasWaitingTask = tried.stream()
+                .map(progress -> progress.attempt().orElseThrow())
+                .anyMatch(task -> task.isDesired() && Dependencies.isWaitingForDependency(task));
+        if (hasWaitingTask) {
+            plan.recheckAt(turn.now().plus(POLL_INTERVAL));
+        }
+        Optional<String> obstacle = (status.isHeld() || hasWaitingTask
                         ? Dependencies.findUnmet(service, view)
                         : Optional.<Dependencies.UnmetDependency>empty())
                 .filter(Dependencies.UnmetDependency::hasFailed)
