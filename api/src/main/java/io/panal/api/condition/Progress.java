@@ -3,6 +3,7 @@ package io.panal.api.condition;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.panal.api.condition.ServiceFacts.Trait;
 import io.panal.api.model.Service;
+import io.panal.api.model.TaskState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -95,11 +96,13 @@ public record Progress(
         return !service.has(Trait.RESTART_POLICY) && CrashLoop.isLoop((int) completions);
     }
 
-    /// Returns whether the replica's task is left from an earlier attempt at the spec that the update tries again.
+    /// Returns whether the update has yet to act on the replica's task: one that is left from an earlier attempt at
+    /// the spec, or one that was rejected, as for an image that the old task's node could not pull.
     private static boolean awaitsUpdate(ServiceFacts service, Replica replica) {
+        TaskFacts task = replica.head();
         return service.hasUpdateState(Service.UpdateState.UPDATING)
-                && replica.head()
-                        .createdAt()
-                        .isBefore(service.update().orElseThrow().startedAt());
+                && (task.state() == TaskState.REJECTED
+                        || task.createdAt()
+                                .isBefore(service.update().orElseThrow().startedAt()));
     }
 }

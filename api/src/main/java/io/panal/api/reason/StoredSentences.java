@@ -49,6 +49,12 @@ public final class StoredSentences {
             return Reason.quotation(sentence);
         }
         Optional<Reason> whole = readKind(sentence, depth);
+        // A kind such as `{+} and {+}` would take a name, its colon and half of its reason for one value.
+        Optional<Reason> named =
+                whole.filter(reason -> beginsWith(reason, "{+}")).flatMap(_ -> readAfterName(sentence, depth));
+        if (named.isPresent()) {
+            return named.get();
+        }
         if (whole.isPresent() && !mayHaveCutAClause(whole.get())) {
             return whole.get();
         }
@@ -64,12 +70,11 @@ public final class StoredSentences {
     /// Returns whether a kind that begins with a hole has left a quotation. A kind such as `{*} to {*}` also fits
     /// sentences in which its word belongs to a later clause.
     private static boolean mayHaveCutAClause(Reason reason) {
-        return countQuotedCharacters(reason) > 0
-                && ReasonKinds.find(reason.kind())
-                        .orElseThrow()
-                        .wording()
-                        .english()
-                        .startsWith("{");
+        return countQuotedCharacters(reason) > 0 && beginsWith(reason, "{");
+    }
+
+    private static boolean beginsWith(Reason reason, String wording) {
+        return ReasonKinds.find(reason.kind()).orElseThrow().wording().english().startsWith(wording);
     }
 
     private static int countQuotedCharacters(Reason reason) {

@@ -28,6 +28,7 @@ class StoredSentencesTest {
             No such image: x:1 (costs $1 (or more))                 | NO_IMAGE_BECAUSE(x:1, <costs $1 (or more)>)
             its tasks end: task: non-zero exit (1)                  | BECAUSE(ITS_TASKS_END(), EXIT(1))
             service web: a task has failed; no task is ready        | OF_SERVICE(web, AND(A_TASK_FAILED(), NO_TASK_READY()))
+            a_b: update rolled back due to failure or early termination of task 1v2: No such image: x:1 (no public registry responds, and for x the variant 1 is not available here) | BECAUSE(a_b, UPDATE_ROLLED_BACK(TASK_ENDED_BECAUSE(1v2, NO_IMAGE_BECAUSE(x:1, <no public registry responds, and for x the variant 1 is not available here>))))
             shop_web: it has no task                                | BECAUSE(shop_web, HAS_NO_TASK())
             rpc error: code = Unknown desc = update out of sequence | RPC_ERROR(Unknown, OUT_OF_SEQUENCE())
             write /dev/sda: no space left on device                 | <write /dev/sda: no space left on device>

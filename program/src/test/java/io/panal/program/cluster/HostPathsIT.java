@@ -4,10 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests tasks that depend on host paths: missing or unresponsive network shares, and local disks.
 class HostPathsIT extends OnApplicationSwarm {
+    /// Also removes the stack's volumes, which the next test's file would leave behind.
+    @AfterEach
+    @Override
+    void removeServices() {
+        super.removeServices();
+        Eventually.untilAsserted(() -> swarm.panal("volume ls -q")
+                .lines()
+                .filter(volume -> volume.startsWith("s_"))
+                .forEach(volume -> swarm.panal("volume rm " + volume)));
+    }
+
     @Test
     void aMissingBindSourceIsCreatedOnlyOnRequestOrOnANamedNode() throws IOException {
         deploy("""

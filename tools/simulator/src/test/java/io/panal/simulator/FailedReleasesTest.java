@@ -249,6 +249,20 @@ class FailedReleasesTest {
     }
 
     @Test
+    void aDeploymentWithAMissingImageWaitsForTheRollback() {
+        String file = "services: {web: {image: '%s'}}";
+        swarm.images().configure("missing", new Script.PullFails("not found"));
+        assertThat(client.deploy(file.formatted("web"))).isZero();
+        client.takeOutput();
+
+        assertThat(client.deploy(file.formatted("missing"))).isEqualTo(1);
+
+        assertThat(client.takeOutput())
+                .contains("the previous version of shop_web runs again", "not found")
+                .doesNotContain("restart policy", "service update --force", "stack rollback");
+    }
+
+    @Test
     void aFirstVersionThatNeverWorkedDoesNotReturn() {
         var shop = new ReleasedShop(swarm, client, "");
         shop.expect(1, 1, Fault.IS_UNHEALTHY, "--timeout=1m");
