@@ -133,6 +133,10 @@ public final class ReleaseFallbacks {
     private static boolean isOnTrial(Service service, StackRelease release, View view, Turn turn) {
         return release.judgement().verdict() == Verdict.DEPLOYING
                 && has(service, release, view)
+                && !service.previousSpec()
+                        .orElseThrow()
+                        .taskTemplate()
+                        .equals(service.spec().taskTemplate())
                 && view.tasksFrom(service.revision()).stream()
                         .flatMap(task -> task.pace().runningSince().stream())
                         .map(turn::adjustForClockJumps)
