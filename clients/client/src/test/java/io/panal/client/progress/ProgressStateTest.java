@@ -84,15 +84,21 @@ class ProgressStateTest {
         assertThat(progressOf(service, tasks(tasks), Set.of("a")).failure()).isEqualTo(failure);
     }
 
-    @ParameterizedTest(name = "{0}, task of {1}: {2}")
-    @CsvSource({"updating, 09:00, false", "updating, 10:00, true", "completed, 09:00, true"})
-    void aTaskOfAnEarlierAttemptDoesNotFailAnUpdate(String state, String created, boolean isLost) throws IOException {
+    @ParameterizedTest(name = "{0}, {1} task of {2}: {3}")
+    @CsvSource(textBlock = """
+            updating,  failed,   09:00, false
+            updating,  failed,   10:00, true
+            updating,  rejected, 10:00, false
+            completed, rejected, 09:00, true
+            """)
+    void aRejectedTaskOrOneOfAnEarlierAttemptIsLeftToTheUpdate(String state, String end, String created, boolean isLost)
+            throws IOException {
         JsonObject service = parseJson("""
                 {"UpdateStatus": {"State": "%s", "StartedAt": "2026-01-01T10:00:00Z"}}
                 """.formatted(state));
         JsonObject task = parseJson("""
-                {"CreatedAt": "2026-01-01T%s:00Z", "DesiredState": "shutdown", "Status": {"State": "rejected"}}
-                """.formatted(created));
+                {"CreatedAt": "2026-01-01T%s:00Z", "DesiredState": "shutdown", "Status": {"State": "%s"}}
+                """.formatted(created, end));
 
         assertThat(!progressOf(service, List.of(task), Set.of()).failure().isEmpty())
                 .isEqualTo(isLost);
