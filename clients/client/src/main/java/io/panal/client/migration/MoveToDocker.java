@@ -4,6 +4,7 @@ import io.panal.api.request.Operation;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.progress.ProgressState;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.session.InterruptHook;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
 import io.panal.client.view.TaskView;

@@ -8,6 +8,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.route.SwarmRoutes;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.session.InterruptHook;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

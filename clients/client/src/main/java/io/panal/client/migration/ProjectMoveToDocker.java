@@ -2,6 +2,7 @@ package io.panal.client.migration;
 
 import io.panal.api.request.Operation;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.session.InterruptHook;
 import io.panal.client.view.NetworkView;
 import io.panal.client.volume.DockerVolumes;
 import java.io.IOException;

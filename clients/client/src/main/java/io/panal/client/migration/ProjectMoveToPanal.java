@@ -4,6 +4,7 @@ import io.panal.api.request.Operation;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.session.InterruptHook;
 import io.panal.client.view.ContainerView;
 import io.panal.client.view.ServiceView;
 import io.panal.client.volume.DockerVolumes;

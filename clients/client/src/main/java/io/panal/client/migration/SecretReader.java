@@ -7,6 +7,7 @@ import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.session.InterruptHook;
 import io.panal.client.view.ExecutionView;
 import io.panal.client.view.ImageView;
 import io.panal.client.view.NodeView;

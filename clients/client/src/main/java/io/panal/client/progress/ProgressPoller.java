@@ -2,9 +2,9 @@ package io.panal.client.progress;
 
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.session.InterruptHook;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Polls until an operation in the swarm is finished. Ctrl-C stops only the polling, not the operation.
 public final class ProgressPoller {
@@ -35,21 +35,15 @@ public final class ProgressPoller {
     /// @param onInterrupt a callback that prints a message on Ctrl-C
     public static void pollUntil(ClientSession session, CompletionCheck check, int exitCode, Runnable onInterrupt)
             throws CommandFailure, IOException {
-        var watching = new AtomicBoolean(true);
-        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> {
-            if (watching.get()) {
-                onInterrupt.run();
-                Runtime.getRuntime().halt(exitCode);
-            }
-        }));
-        try {
+        try (var _ = new InterruptHook(() -> {
+            onInterrupt.run();
+            Runtime.getRuntime().halt(exitCode);
+        })) {
             while (!check.isDone()) {
                 session.pause(POLL_INTERVAL);
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-        } finally {
-            watching.set(false);
         }
     }
 }
