@@ -28,7 +28,7 @@ addWords({
     'environments.nameRule': ['Letters, digits and underscores; no digit at the start', 'Letras, dígitos y guiones bajos; sin dígito al principio'],
     'environments.value': ['Value', 'Valor'],
     'environments.whereUsed': ['where it is used', 'donde se usa'],
-    'environments.usedOrBuilt': ['where used, or else where built', 'donde se usa o, si no, con build'],
+    'environments.usedOrBuilt': ['those that use it, or else those with build', 'los que la usan o, si no, los que tienen build'],
     'environments.only': ['only {name}', 'solo {name}'],
     'environments.changeOne': ['Change {name}', 'Cambiar {name}'],
     'environments.store': ['Store', 'Guardar'],

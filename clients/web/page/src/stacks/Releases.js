@@ -30,9 +30,14 @@ export const ReleaseHead = ({ release }) => html`<div class="several">
     <span class="soft">${release.By && release.By + ', '}<${Ago} at=${release.CreatedAt} /></span>
 </div>`;
 
-/** @param {import('../routes/Week.js').Period} [period] */
-const renderRequests = (period) =>
-    period && period.Requests > 0 && html`<div>${say('stacks.releaseRequests', { requests: formatNumber(period.Requests), failed: formatNumber(period.Errors), millis: formatNumber(period.P95Millis) })}</div>`;
+/**
+ * Renders the requests until the next release. After a rollback or a failure, the previous version has served most of them.
+ *
+ * @param {Release} release
+ * @param {import('../routes/Week.js').Period} [period]
+ */
+const renderRequests = (release, period) =>
+    period && period.Requests > 0 && html`<div>${say(['rolled back', 'failed'].includes(release.Verdict) ? 'stacks.stackRequests' : 'stacks.releaseRequests', { requests: formatNumber(period.Requests), failed: formatNumber(period.Errors), millis: formatNumber(period.P95Millis) })}</div>`;
 
 /**
  * Renders a stack's releases with verdict, author, commit, changed images and last week's requests. A deployer can return to each one
@@ -54,7 +59,7 @@ export function Releases({ cluster, name, releases, periods }) {
                 ${release.ReturnsTo > 0 && html`<div>${say('stacks.returnsTo', { number: release.ReturnsTo })}</div>`}
                 ${renderSource(release)}
                 <div class="soft"><div>${translate(release.Cause, release.CauseReason)}</div>${release.Abandoned && html`<div>${say('stacks.abandoned')}</div>`}${renderChanges(release)}</div>
-                ${renderRequests(periods.find((period) => period.Release === number))}
+                ${renderRequests(release, periods.find((period) => period.Release === number))}
             </div>
             ${mayReturn && html`<${Button} label=${say('stacks.return')} aria-label=${say('stacks.returnTo', { number })} onClick=${() => attempt(() => returnToRelease(cluster, name, number))} />`}
         </li>`;

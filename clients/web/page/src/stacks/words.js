@@ -98,6 +98,7 @@ addWords({
     'stacks.status.returned': ['{name} has returned to release {target}, and is well', '{name} ha vuelto a la versión {target} y está bien'],
     'stacks.status.returnFailed': ['The return to release {target} has failed', 'La vuelta a la versión {target} ha fallado'],
     'stacks.requests': ['Requests in 5 min: {requests}, failed: {failed}', 'Peticiones en 5 min: {requests}, fallidas: {failed}'],
+    'stacks.stackRequests': ['Requests afterwards, also to earlier versions: {requests}, 5xx: {failed}, p95: {millis}\u00a0ms', 'Peticiones posteriores, también a versiones anteriores: {requests}, 5xx: {failed}, p95: {millis}\u00a0ms'],
     'stacks.releaseRequests': ['Requests: {requests}, 5xx: {failed}, p95: {millis}\u00a0ms', 'Peticiones: {requests}, 5xx: {failed}, p95: {millis}\u00a0ms'],
     'stacks.events': ['Events', 'Eventos'],
     'stacks.noEvents': ['No event is recorded.', 'No hay eventos registrados.'],

@@ -16,6 +16,7 @@ public final class ReasonKinds {
                     DataText.values(),
                     DecisionText.values(),
                     DurationText.values(),
+                    EnvironmentText.values(),
                     ForecastText.values(),
                     HostText.values(),
                     KeeperText.values(),

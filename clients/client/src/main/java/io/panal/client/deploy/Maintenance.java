@@ -1,6 +1,7 @@
 package io.panal.client.deploy;
 
 import io.panal.api.model.StackSetting;
+import io.panal.api.reason.EnvironmentText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.route.SwarmRoutes;
@@ -35,8 +36,7 @@ public record Maintenance(ClientSession session, StackSettings settings, List<Ro
                 .toList();
         StackSettings settings = StackSettings.read(engine, stack);
         if (routes.isEmpty() && settings.find(StackSetting.MAINTENANCE).isEmpty()) {
-            throw CommandFailure.because(
-                    "stack %s has no route that you may see: `panal route ls` lists the routes".formatted(stack));
+            throw CommandFailure.because(EnvironmentText.NO_VISIBLE_ROUTE.format(stack));
         }
         return new Maintenance(session, settings, routes);
     }

@@ -2,6 +2,7 @@ package io.panal.client.deploy;
 
 import io.panal.api.model.ReleaseSource;
 import io.panal.api.model.StackRecord;
+import io.panal.api.reason.EnvironmentText;
 import io.panal.api.text.ImageNames;
 import io.panal.api.text.StackImageNames;
 import io.panal.client.deploy.ImagePinning.ChosenImage;
@@ -37,14 +38,12 @@ public record Promotion(ClientSession session, String source, ReleaseView tested
         ReleaseView chosen = releases.stream()
                 .filter(release -> number.isEmpty() || number.equals(Long.toString(release.releaseNumber())))
                 .findFirst()
-                .orElseThrow(() -> CommandFailure.because(
-                        "stack %1$s has no release %2$s: `panal stack history %1$s` lists its releases"
-                                .formatted(source, number)));
+                .orElseThrow(
+                        () -> CommandFailure.because(EnvironmentText.NO_RELEASE_TO_PROMOTE.format(source, number)));
         if (number.isEmpty() && !chosen.verdict().equals(StackRecord.Verdict.SUCCEEDED.word())) {
             // An older release instead would ship other code than the user has just deployed.
             throw CommandFailure.because(
-                    "release %2$d of %1$s has not succeeded (%3$s): wait for it or repair it, or choose one of `panal stack history %1$s` with --release"
-                            .formatted(source, chosen.releaseNumber(), chosen.verdict()));
+                    EnvironmentText.PROMOTED_RELEASE_UNPROVEN.format(source, chosen.releaseNumber(), chosen.verdict()));
         }
         return new Promotion(session, source, chosen);
     }
@@ -73,8 +72,7 @@ public record Promotion(ClientSession session, String source, ReleaseView tested
             String image = tested.images().get(twin);
             if (image == null && receiver.isBuilt()) {
                 throw CommandFailure.because(
-                        "release %d of %s has no service %s, so nothing has built its image: deploy it there first"
-                                .formatted(tested.releaseNumber(), source, twin));
+                        EnvironmentText.PROMOTED_RELEASE_LACKS_SERVICE.format(tested.releaseNumber(), source, twin));
             }
             if (image != null && (receiver.isBuilt() || isSameProgram(receiver, image))) {
                 ChosenImage current =

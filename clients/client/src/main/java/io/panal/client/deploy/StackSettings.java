@@ -2,6 +2,7 @@ package io.panal.client.deploy;
 
 import io.panal.api.model.Label;
 import io.panal.api.model.StackSetting;
+import io.panal.api.reason.EnvironmentText;
 import io.panal.api.request.Operation;
 import io.panal.api.setting.Setting;
 import io.panal.client.engine.EngineClient;
@@ -162,8 +163,7 @@ public final class StackSettings {
     }
 
     private CommandFailure overtaken(StackSetting setting) {
-        return CommandFailure.because(
-                "another client has just changed the %s of stack %s: try again".formatted(setting.word(), stack));
+        return CommandFailure.because(EnvironmentText.SETTINGS_CHANGED_MEANWHILE.format(setting.word(), stack));
     }
 
     /// Removes a setting, as it was when it was fetched.

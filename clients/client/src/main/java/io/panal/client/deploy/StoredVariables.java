@@ -1,6 +1,7 @@
 package io.panal.client.deploy;
 
 import io.panal.api.model.StackSetting;
+import io.panal.api.reason.EnvironmentText;
 import io.panal.client.deploy.StackVariables.Variable;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
@@ -59,8 +60,7 @@ public record StoredVariables(
         SortedMap<String, Variable> next = new TreeMap<>(settings.variables().byName());
         for (String name : names) {
             if (next.remove(name) == null) {
-                throw CommandFailure.because("stack %s has no stored variable %s: `panal env ls` lists them"
-                        .formatted(settings.stack(), name));
+                throw CommandFailure.because(EnvironmentText.NO_STORED_VARIABLE.format(settings.stack(), name));
             }
         }
         return new VariableChange(project, settings.variables(), new StackVariables(next));
@@ -81,8 +81,8 @@ public record StoredVariables(
                 services.stream().map(service -> service.spec().nameInStack()).toList();
         for (String name : names) {
             if (!known.isEmpty() && !known.contains(name)) {
-                throw CommandFailure.because("stack %s has no service %s: it has %s"
-                        .formatted(settings.stack(), name, String.join(", ", new TreeSet<>(known))));
+                throw CommandFailure.because(EnvironmentText.STACK_LACKS_SERVICE.format(
+                        settings.stack(), name, String.join(", ", new TreeSet<>(known))));
             }
         }
     }
@@ -123,9 +123,7 @@ public record StoredVariables(
                 .sorted()
                 .toList();
         if (built.isEmpty()) {
-            throw CommandFailure.because(
-                    "no service of stack %s uses %s or has `build`: name the services that get it (--service)"
-                            .formatted(settings.stack(), name));
+            throw CommandFailure.because(EnvironmentText.NO_SERVICE_FOR_VARIABLE.format(settings.stack(), name));
         }
         return built;
     }
