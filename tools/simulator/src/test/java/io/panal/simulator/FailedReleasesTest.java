@@ -263,6 +263,19 @@ class FailedReleasesTest {
     }
 
     @Test
+    void aTaskThatRespondsWith500GetsNoTrafficWhenTheNextReleaseBegins() {
+        ReleasedShop shop = deployFirst("");
+        shop.expect(0, 2, Fault.RESPONDS_WITH_500, "--detach");
+        world.advance(Duration.ofSeconds(10));
+
+        shop.expect(0, 3, Fault.DEPENDENCY_IS_UNHEALTHY, "--detach");
+
+        assertThat(world.runUntil(() -> !shop.images("web").equals(List.of("web:1")), Duration.ofMinutes(1)))
+                .as(() -> "serving: " + shop.images("web"))
+                .isFalse();
+    }
+
+    @Test
     void aFirstVersionThatNeverWorkedDoesNotReturn() {
         var shop = new ReleasedShop(swarm, client, "");
         shop.expect(1, 1, Fault.IS_UNHEALTHY, "--timeout=1m");

@@ -22,10 +22,10 @@ final class TaskProbes {
         boolean isDue = task.isLive()
                 && !task.networksAttachments().isEmpty()
                 && !task.status().hasResponded()
-                && task.origin().revision().equals(service.revision())
                 && service.spec().settings().value(Label.UPDATE_PROBE);
         boolean isRequired = isDue && mustRespond(task, service, view);
-        if (!isRequired && (!isDue || view.revisionOf(task).hasResponded())) {
+        boolean isCurrent = task.origin().revision().equals(service.revision());
+        if (!isRequired && (!isDue || !isCurrent || view.revisionOf(task).hasResponded())) {
             return Optional.empty();
         }
         return Routes.of(service.spec(), view).stream()
@@ -59,7 +59,8 @@ final class TaskProbes {
         return isRewritten || route.plainPath().isEmpty() ? "/" : route.plainPath();
     }
 
-    /// Returns whether an update has created the task, and the version before it has responded well.
+    /// Returns whether an update has created the task, and the version before it has responded well. That still
+    /// holds when a further update has superseded the task.
     private static boolean mustRespond(Task task, Service service, View view) {
         boolean isUpdating = service.updateStatus()
                 .map(Service.UpdateStatus::state)
@@ -67,8 +68,11 @@ final class TaskProbes {
                 .isPresent();
         return isUpdating
                 && task.status().state().compareTo(TaskState.RUNNING) < 0
+                && (task.origin().revision().equals(service.revision())
+                        || !view.revisionOf(task).hasResponded())
                 && view.revisionsOf(service.id()).stream()
-                        .filter(old -> old.hasResponded() && !old.id().equals(service.revision()))
+                        .filter(old -> old.hasResponded()
+                                && !old.id().equals(task.origin().revision()))
                         .anyMatch(old ->
                                 service.previousSpec().filter(old::matches).isPresent());
     }
