@@ -414,7 +414,7 @@ class ProblemsIT {
     }
 
     private void join(String machine, String role) {
-        run(machine, panalOutput("one", "swarm join-token " + role).replaceFirst("(?s).*docker ", "docker "));
+        run(machine, panalOutput("one", "swarm join-token " + role).replaceFirst("(?s).*panal ", "panal "));
     }
 
     private String run(String machine, String script) {

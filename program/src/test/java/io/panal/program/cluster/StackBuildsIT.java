@@ -222,6 +222,7 @@ class StackBuildsIT {
         run("gone", deploy.repeat(3) + "panal stack rollback -q gone");
         assertThat(run("gone", findLarge)).isNotEmpty();
         run("gone", "panal stack rm gone");
-        Eventually.awaitEqual("the large files", "", () -> run("gone", findLarge));
+        // find fails if a directory vanishes under it.
+        Eventually.awaitEqual("the large files", "", () -> run("gone", findLarge + " 2>&1 || :"));
     }
 }
