@@ -25,6 +25,7 @@ public enum EnvironmentText implements ReasonKind {
             "stack {} has no route that you may see: `panal route ls` lists the routes",
             "el stack $1 no tiene ninguna ruta que puedas ver: `panal route ls` muestra las rutas");
 
+    @SuppressWarnings("ImmutableEnumChecker") // a record of strings
     private final Wording wording;
 
     EnvironmentText(String english, String spanish) {
