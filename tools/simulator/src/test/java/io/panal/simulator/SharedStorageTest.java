@@ -6,6 +6,7 @@ import io.panal.api.codec.Codec;
 import io.panal.api.model.Node;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
+import io.panal.core.fence.Fences;
 import io.panal.core.fence.Protection;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
@@ -230,6 +231,26 @@ class SharedStorageTest {
         swarm.changeDisk(removed, DiskState.HEALTHY);
         advance(30);
         assertThat(host()).isNotIn(drained, removed);
+    }
+
+    @Test
+    void theSuccessorOfAFencedTaskAvoidsTheLeaderWhoseDaemonIsGone() {
+        swarm = SimulatedSwarm.withRaft(new World(1), 3, 0);
+        var client = new StackClient(swarm, swarm.machines().getFirst());
+        client.expect(0, "service create -q --name db --replicas 3 --label io.panal.fence=true db");
+        SimulatedMachine leader = swarm.machine("leader").orElseThrow();
+
+        // After a slow election, the lease ends before the new leader gives the node up.
+        swarm.stopDaemon(leader);
+        swarm.partition(swarm.machines().stream().map(List::of).toList());
+        swarm.world().advance(Duration.ofSeconds(6));
+        swarm.heal();
+        swarm.world().advance(Fences.LEASE.plusSeconds(20));
+
+        assertThat(swarm.view().tasks().all())
+                .filteredOn(task -> task.isDesired() && task.status().isReady())
+                .hasSize(3)
+                .noneMatch(task -> task.nodeId().orElseThrow().equals(leader.id()));
     }
 
     @Test

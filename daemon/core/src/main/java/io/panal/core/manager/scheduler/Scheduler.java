@@ -228,8 +228,23 @@ public final class Scheduler {
             }
         }
 
+        for (Node manager : turn.view().managers()) {
+            if (isSilentSinceLeaseEnded(manager, revision)) {
+                failures.merge(manager.id(), turn.limits().failuresTolerated(), Integer::sum);
+            }
+        }
         failures.values().removeIf(count -> count < turn.limits().failuresTolerated());
         return failures;
+    }
+
+    /// Returns whether a manager has lost a task of the revision to its fence, and is still away. A new leader
+    /// waits for a manager longer than a lease lasts, and a task on that node would cost another whole lease.
+    private boolean isSilentSinceLeaseEnded(Node manager, Id<Revision> revision) {
+        return !manager.isDown()
+                && !turn.isReachable(manager.id())
+                && turn.view().tasksOn(manager.id()).stream()
+                        .anyMatch(task -> task.origin().revision().equals(revision)
+                                && task.status().hasReason(Reason.LEASE_ENDED));
     }
 
     /// Returns true if a node has rejected a task with a bind mount, which suggests a missing host path.
