@@ -100,6 +100,12 @@ interface Reason {
     Text?: string;
 }
 
+/** A line that a command has printed. `margin` is its indentation, with the sign of a change. */
+interface OutputLine {
+    margin: string;
+    reason: Reason;
+}
+
 /** The two sentences of a problem or a forecast. */
 interface Explanation {
     Reason?: Reason;

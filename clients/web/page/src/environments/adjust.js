@@ -38,12 +38,12 @@ export async function adjust(cluster, stack, adjustment, { title, text, action, 
     const path = stackPath(cluster, stack);
     let isOvertaken = false;
     for (;;) {
-        /** @type {{ effect: { difference: string, unapplied: string[], revision: string }, warnings: string[] }} */
-        const { effect, warnings } = await ask('POST', path + '/adjustment/review', adjustment);
+        /** @type {{ effect: { difference: string, unapplied: string[], revision: string }, differenceLines: OutputLine[], warnings: string[] }} */
+        const { effect, differenceLines, warnings } = await ask('POST', path + '/adjustment/review', adjustment);
         // The revision covers each change after the review, so the settings are read after it.
         const conflict = describeConflict?.(await ask('GET', path + '/settings'));
         const details = html`${(conflict || isOvertaken) && html`<p class="notice warn anywhere" role="alert">${conflict || say('environments.overtaken', { stack })}</p>`}
-            ${effect.difference ? html`<${Difference} text=${effect.difference} />` : unchanged && html`<p class="notice">${unchanged}</p>`}
+            ${effect.difference ? html`<${Difference} text=${effect.difference} lines=${differenceLines} />` : unchanged && html`<p class="notice">${unchanged}</p>`}
             ${effect.unapplied.length > 0 && html`<p class="notice warn anywhere">${say('environments.unapplied', { names: effect.unapplied.join(', ') })}</p>`}
             ${warnings.map((warning) => html`<div class="notice warn anywhere">${sentence(warning)}</div>`)}
             ${renderMore?.(adjustment)}`;

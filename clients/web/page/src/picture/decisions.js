@@ -31,10 +31,20 @@ const SPANISH_ACTIONS = {
     'rolled back': 'revertido',
     'update paused': 'actualización en pausa',
     'rollback paused': 'reversión en pausa',
+    'files left behind': 'archivos dejados atrás',
     'failed over': 'conmutación por error',
     'failover undone': 'conmutación deshecha',
     'failover postponed': 'conmutación aplazada',
 };
+
+/** The keys of a decision's details. @type {Record<string, string>} */
+const SPANISH_KEYS = { by: 'por', from: 'de', to: 'a', node: 'nodo', release: 'versión', tasks: 'tareas', path: 'ruta', volume: 'volumen', loss: 'pérdida' };
+
+/** The details whose values are words, and not names. @type {Record<string, Record<string, string>>} */
+const SPANISH_VALUES = { by: { leader: 'líder', user: 'usuario' }, loss: { none: 'ninguna' } };
+
+/** @param {[key: string, detail: string]} entry */
+const formatDetail = ([key, detail]) => localize({ en: `${key}=${detail}`, es: `${SPANISH_KEYS[key] ?? key}=${SPANISH_VALUES[key]?.[detail] ?? detail}` });
 
 /**
  * Returns the decisions of the last week, oldest first.
@@ -49,7 +59,7 @@ export const formatAction = ({ Action, Count }) => localize({ en: Action, es: SP
 
 /** Formats the reason, the task's error and the details. @param {Decision} decision */
 export function formatCause(decision) {
-    const details = Object.entries(decision.Details).map(([key, detail]) => key + '=' + detail);
+    const details = Object.entries(decision.Details).map(formatDetail);
     const reason = translate(decision.Reason, decision.Why);
     return [reason, reasonOf(decision.ErrorReason), details.join(' ')].filter(Boolean).join(' · ');
 }

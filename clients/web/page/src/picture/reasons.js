@@ -40,6 +40,9 @@ export const isTranslatable = (reason) => Boolean(reason?.Kind && reason.Kind !=
 /** Returns the sentence that the swarm has sent, or in another language that of its reason. @param {string} text @param {Reason} [reason] */
 export const translate = (text, reason) => (reason && language.value !== 'en' ? reasonOf(reason) : text);
 
+/** Returns the text that a command has printed, or in another language that of its lines. @param {string} text @param {OutputLine[]} lines */
+export const translateLines = (text, lines) => (language.value === 'en' ? text : lines.map(({ margin, reason }) => margin + reasonOf(reason, quote)).join('\n'));
+
 /**
  * Returns an event's text in the user's language, with its reason.
  *

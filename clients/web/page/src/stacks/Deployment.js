@@ -2,6 +2,7 @@
 import { Ago } from '../dashboard/formats.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
+import { translateLines } from '../picture/reasons.js';
 import { withoutRpcCodes } from '../server.js';
 import { say } from '../words.js';
 
@@ -9,11 +10,12 @@ import { say } from '../words.js';
  * Renders a deployment's state and output. A result is green or red only while the services' current health matches the result.
  *
  * @param {{
- *   progress: { state: 'changing' | 'waiting' | 'deployed' | 'failed', output: string, failure: string, startedAt: string, endedAt: string },
+ *   progress: { state: 'changing' | 'waiting' | 'deployed' | 'failed', output: string, failure: string, startedAt: string, endedAt: string, outputLines: OutputLine[], failureLines: OutputLine[] },
  *   isWellNow: boolean,
  * }} given
  */
-export function Deployment({ progress: { state, output, failure, startedAt, endedAt }, isWellNow }) {
+export function Deployment({ progress: { state, output, failure, startedAt, endedAt, outputLines, failureLines }, isWellNow }) {
+    const steps = translateLines(output, outputLines);
     const kind = { changing: 'busy', waiting: 'busy', deployed: isWellNow ? 'good' : '', failed: isWellNow ? 'warn' : 'bad' }[state];
     return html`<section class=${'deployment card ' + kind}>
         <header role="status">
@@ -22,8 +24,8 @@ export function Deployment({ progress: { state, output, failure, startedAt, ende
             <span class="soft"><${Ago} at=${endedAt || startedAt} /></span>
         </header>
         ${!endedAt && html`<p class="soft">${say('stacks.goesOn')}</p>`}
-        ${failure && html`<pre class="output failure" tabindex="0">${withoutRpcCodes(failure)}</pre>`}
-        ${output && !endedAt && html`<div class="output steps" tabindex="0"><pre>${output}</pre></div>`}
-        ${output && endedAt && html`<details><summary class="soft">${say('stacks.steps')}</summary><pre class="output" tabindex="0">${output}</pre></details>`}
+        ${failure && html`<pre class="output failure" tabindex="0">${withoutRpcCodes(translateLines(failure, failureLines))}</pre>`}
+        ${output && !endedAt && html`<div class="output steps" tabindex="0"><pre>${steps}</pre></div>`}
+        ${output && endedAt && html`<details><summary class="soft">${say('stacks.steps')}</summary><pre class="output" tabindex="0">${steps}</pre></details>`}
     </section>`;
 }

@@ -17,6 +17,7 @@ import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { attempt, showToast } from '../parts/toasts.js';
 import { engineOf } from '../picture/engine.js';
+import { hasKind } from '../picture/reasons.js';
 import { navigate } from '../route.js';
 import { ask } from '../server.js';
 import { useUsageColumns } from '../usage/Usage.js';
@@ -83,7 +84,8 @@ async function remove({ scope, link, picture }, name) {
     if (!(await question({ title: say('stacks.removeAsk', { name }), text: say('stacks.removeWhat'), details, action: say('stacks.remove'), danger: true }))) return;
     const done = await attempt(() => ask('DELETE', `${scope}/stacks/${encodeURIComponent(name)}`));
     if (!done) return;
-    showToast(say(done.output.includes('Keeping data') ? 'stacks.removedKeeping' : 'stacks.removed', { name }), 'good');
+    const keepsData = done.outputLines.some((/** @type {OutputLine} */ line) => hasKind(line.reason, 'KEEPING_DATA'));
+    showToast(say(keepsData ? 'stacks.removedKeeping' : 'stacks.removed', { name }), 'good');
     navigate(link('stacks'));
 }
 

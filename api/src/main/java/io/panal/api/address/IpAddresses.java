@@ -1,5 +1,6 @@
 package io.panal.api.address;
 
+import io.panal.api.reason.PlanText;
 import io.panal.api.text.Printable;
 import java.util.Optional;
 
@@ -26,8 +27,7 @@ public final class IpAddresses {
 
     /// Returns the error message for a string that [#normalizeUnicast] rejects.
     public static String invalidAddressMessage(String address) {
-        return "\"%s\" is no address for a host: write one such as 192.0.2.10 or 2001:db8::10, without a prefix length"
-                .formatted(Printable.line(address, 64));
+        return PlanText.NO_HOST_ADDRESS.format(Printable.line(address, 64));
     }
 
     /// Returns true if the address is a valid host address in an interface's subnet.

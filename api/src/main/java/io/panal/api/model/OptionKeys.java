@@ -1,5 +1,6 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.PlanText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,21 +14,21 @@ import java.util.stream.Stream;
 /// (design/containers.md#unknown-fields). Only requests are validated, never stored objects.
 public enum OptionKeys {
     /// The driver options (`--opt`) of a bridge network.
-    BRIDGE("the bridge driver"),
+    BRIDGE(PlanText.BRIDGE_DRIVER.format()),
     /// The driver options (`--opt`) of an overlay network.
-    OVERLAY("the overlay driver"),
+    OVERLAY(PlanText.OVERLAY_DRIVER.format()),
     /// The driver options (`--opt`) of a macvlan network.
-    MACVLAN("the macvlan driver"),
+    MACVLAN(PlanText.MACVLAN_DRIVER.format()),
     /// The driver options (`--opt`) of an ipvlan network.
-    IPVLAN("the ipvlan driver"),
+    IPVLAN(PlanText.IPVLAN_DRIVER.format()),
     /// The IPAM options (`--ipam-opt`) of a node-local network.
-    IPAM_OF_HOST("IPAM of a local network"),
+    IPAM_OF_HOST(PlanText.LOCAL_IPAM.format()),
     /// The IPAM options (`--ipam-opt`) of a swarm-scoped network.
-    IPAM_OF_SWARM("IPAM of a swarm network"),
+    IPAM_OF_SWARM(PlanText.SWARM_IPAM.format()),
     /// The driver options of a standalone container's connection to a network.
-    ENDPOINT("a container's endpoint"),
+    ENDPOINT(PlanText.CONTAINER_ENDPOINT.format()),
     /// The driver options of a service's attachment to a network.
-    ATTACHMENT("a service's attachment");
+    ATTACHMENT(PlanText.SERVICE_ATTACHMENT.format());
 
     /// The key of Docker's driver option that switches IPv4 on or off for a network.
     public static final String ENABLE_IPV4 = "com.docker.network.enable_ipv4";
@@ -85,13 +86,12 @@ public enum OptionKeys {
             case IPVLAN ->
                 concat(supportedKeys("", "parent", "ipvlan_mode", "ipvlan_flag"), ipFamilyKeys(), advertisementKeys());
             case IPAM_OF_HOST -> List.of();
-            case IPAM_OF_SWARM ->
-                List.of(rejectedKey("ipam.serial", "the swarm always assigns addresses in turn; leave it out", "true"));
+            case IPAM_OF_SWARM -> List.of(rejectedKey("ipam.serial", PlanText.ADDRESSES_IN_TURN.format(), "true"));
             case ENDPOINT -> supportedKeys(DOCKER_PREFIX, "endpoint.ifname", "endpoint.sysctls");
             case ATTACHMENT ->
                 List.of(
-                        rejectedKey("endpoint.ifname", "Panal names the interfaces of tasks; leave it out"),
-                        rejectedKey("endpoint.sysctls", "use the service's --sysctl with the interface's name"));
+                        rejectedKey("endpoint.ifname", PlanText.INTERFACES_NAMED_BY_PANAL.format()),
+                        rejectedKey("endpoint.sysctls", PlanText.USE_SYSCTL_OF_SERVICE.format()));
         };
     }
 
@@ -110,18 +110,15 @@ public enum OptionKeys {
                 List.of(
                         new Key.Refused(
                                 DOCKER_PREFIX + "bridge.inhibit_ipv4",
-                                "the bridge always has the gateway's address; for another router use a macvlan network",
+                                PlanText.BRIDGE_IS_GATEWAY.format(),
                                 FALSE_VALUES),
                         new Key.Refused(
                                 DOCKER_PREFIX + "bridge.default_bridge",
-                                "the default network is always the network bridge; leave it out",
+                                PlanText.DEFAULT_NETWORK_IS_BRIDGE.format(),
                                 FALSE_VALUES),
-                        rejectedKey("bridge.trusted_host_interfaces", "use the gateway mode routed or nat-unprotected"),
+                        rejectedKey("bridge.trusted_host_interfaces", PlanText.USE_GATEWAY_MODE.format()),
                         rejectedKey(
-                                "container_iface_prefix",
-                                "name a container's interface with the driver option " + DOCKER_PREFIX
-                                        + "endpoint.ifname",
-                                "eth")));
+                                "container_iface_prefix", PlanText.USE_INTERFACE_OPTION.format(DOCKER_PREFIX), "eth")));
     }
 
     /// Returns the supported network options that enable IPv4 and IPv6.
@@ -131,7 +128,7 @@ public enum OptionKeys {
 
     /// Returns Docker's options for announcing container addresses by gratuitous ARP, which Panal rejects.
     private static List<Key> advertisementKeys() {
-        String instead = "Panal does not announce a container's addresses; leave it out";
+        String instead = PlanText.ADDRESSES_NOT_ANNOUNCED.format();
         return List.of(rejectedKey("advertise_addr_nmsgs", instead, "0"), rejectedKey("advertise_addr_ms", instead));
     }
 
@@ -162,7 +159,7 @@ public enum OptionKeys {
             if (key instanceof Key.Refused(String name, String advice, List<String> acceptedValues)
                     && !value.isEmpty()
                     && !acceptedValues.contains(value)) {
-                return Optional.of("option %s is not supported: %s".formatted(name, advice));
+                return Optional.of(PlanText.OPTION_NOT_SUPPORTED.format(name, advice));
             }
         }
         return Optional.empty();
@@ -176,7 +173,7 @@ public enum OptionKeys {
                         .filter(key -> !known.contains(key))
                         .limit(WARNINGS_MAX)
                         .map(key -> key.substring(0, Math.min(key.length(), KEY_CHARACTERS_MAX)))
-                        .map(key -> "%s is ignored: %s has no such option.".formatted(key, owner))
+                        .map(key -> PlanText.OPTION_IGNORED.format(key, owner) + ".")
                         .toList();
     }
 }

@@ -1,6 +1,7 @@
 package io.panal.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.api.reason.RequestText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +58,10 @@ public record Scaling(
 
     /// Returns a copy that records a user's stop of the service (count 0) or restart (any other count).
     Scaling withManualCount(long count, Instant now) {
-        var step = new Step(now, count, count == 0 ? "a user has stopped it: 0" : "a user has started it: " + count);
+        var step = new Step(
+                now,
+                count,
+                count == 0 ? RequestText.STOPPED_BY_USER.format() : RequestText.STARTED_BY_USER.format(count));
         return new Scaling(0, withStep(step).steps, Optional.empty(), count == 0);
     }
 }

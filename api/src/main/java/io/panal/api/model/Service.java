@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.panal.api.codec.Since;
+import io.panal.api.reason.RequestText;
 import io.panal.api.reason.UpdateText;
 import java.time.Instant;
 import java.util.List;
@@ -184,7 +185,8 @@ public record Service(
     /// Starts the update of a service that is scaled to zero, by scaling the service to one task. A broken version
     /// then fails during the update, before a request arrives.
     public Service wakeForUpdate(Instant now) {
-        Scaling woken = scaling.orElse(Scaling.NONE).withStep(new Scaling.Step(now, 1, "an update is tried: 1"));
+        Scaling woken =
+                scaling.orElse(Scaling.NONE).withStep(new Scaling.Step(now, 1, RequestText.UPDATE_IS_TRIED.format()));
         var status = new UpdateStatus(
                 UpdateState.UPDATING, Optional.of(now), Optional.empty(), UpdateText.UPDATING.format());
         return withScaling(spec.withScaledCount(1), woken).withUpdateStatus(status);

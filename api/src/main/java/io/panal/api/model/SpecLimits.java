@@ -1,6 +1,7 @@
 package io.panal.api.model;
 
 import io.panal.api.codec.Codec;
+import io.panal.api.reason.PlanText;
 import io.panal.api.text.Sizes;
 import java.util.List;
 import java.util.Optional;
@@ -31,11 +32,10 @@ public final class SpecLimits {
     public static Optional<String> refusal(ServiceSpec spec, Optional<ServiceSpec> stored, int allocatedPorts) {
         if (spec.ports().size() > Math.max(PORTS_MAX, allocatedPorts)) {
             return Optional.of(
-                    "%d published ports are more than the limit of %d for a service: publish a smaller range, or use the network `host`, where no port needs publishing"
-                            .formatted(spec.ports().size(), PORTS_MAX));
+                    PlanText.TOO_MANY_PUBLISHED_PORTS.format(spec.ports().size(), PORTS_MAX));
         }
         return refusalOfSize(withoutPorts(spec), stored.map(SpecLimits::withoutPorts))
-                .map(reason -> reason + ": move large variables, labels or commands into a config or secret");
+                .map(reason -> PlanText.MOVE_LARGE_VALUES.format(reason));
     }
 
     /// Returns why an object may not have a spec of this size.
@@ -48,8 +48,7 @@ public final class SpecLimits {
                         .isPresent();
         return isAllowed
                 ? Optional.empty()
-                : Optional.of("its spec takes %s, more than the limit of %s"
-                        .formatted(Sizes.binary(bytes), Sizes.binary(BYTES_MAX)));
+                : Optional.of(PlanText.SPEC_OVER_LIMIT.format(Sizes.binary(bytes), Sizes.binary(BYTES_MAX)));
     }
 
     /// Returns whether a spec is above a limit, so that no service can return to it once it has a smaller one.

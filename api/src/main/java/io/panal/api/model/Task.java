@@ -1,6 +1,7 @@
 package io.panal.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.api.reason.TaskText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -167,7 +168,7 @@ public record Task(
 
     /// Returns a copy with the allocated network addresses, in the state `pending`.
     public Task withAllocation(List<Attachment> attachments, Instant now) {
-        var pending = TaskStatus.of(now, TaskState.PENDING, "pending task scheduling");
+        var pending = TaskStatus.of(now, TaskState.PENDING, TaskText.PENDING_SCHEDULING.format());
         return new Task(id, meta, origin, nodeId, desiredState, pace, pending, attachments);
     }
 
@@ -221,8 +222,7 @@ public record Task(
             throw new IllegalStateException(
                     "task %s is %s on %s, not to be assigned to %s".formatted(id, status.state(), nodeId, node));
         }
-        String message =
-                hasNode() ? "scheduler confirmed task can run on preassigned node" : "scheduler assigned task to node";
+        String message = hasNode() ? TaskText.CONFIRMED_BY_SCHEDULER.format() : TaskText.ASSIGNED_BY_SCHEDULER.format();
         TaskStatus next = TaskStatus.of(now, TaskState.ASSIGNED, message);
         return new Task(id, meta, origin, Optional.of(node), desiredState, pace, next, networksAttachments);
     }
@@ -298,8 +298,7 @@ public record Task(
     /// Returns the task in the terminal state `orphaned`, after the task's node was deleted. An ended task stays
     /// unchanged.
     public Task markOrphaned(Instant now) {
-        return withReportedStatus(
-                TaskStatus.of(now, TaskState.ORPHANED, "Task belonged to a node that has been deleted"));
+        return withReportedStatus(TaskStatus.of(now, TaskState.ORPHANED, TaskText.NODE_WAS_DELETED.format()));
     }
 
     /// Returns whether the task's addresses can be reused: the task has ended, or was stopped before being

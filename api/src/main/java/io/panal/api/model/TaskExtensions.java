@@ -2,6 +2,7 @@ package io.panal.api.model;
 
 import io.panal.api.model.ServiceExtensions.Hook;
 import io.panal.api.model.ServiceExtensions.Hooks;
+import io.panal.api.reason.PlanText;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -59,7 +60,6 @@ public record TaskExtensions(Hooks hooks, ServiceHostOptions host) {
         NavigableSet<String> all = new TreeSet<>(allowed);
         all.addAll(missing);
         return Optional.of(
-                "this swarm does not allow services to use %s: to allow it, type: panal swarm update --allow %s"
-                        .formatted(String.join(", ", missing), String.join(",", all)));
+                PlanText.HOST_RIGHTS_NEED_PERMISSION.format(String.join(", ", missing), String.join(",", all)));
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.PreflightText;
 import io.panal.api.setting.LabelPlace;
 import io.panal.api.setting.Setting;
 import java.util.List;
@@ -203,7 +204,7 @@ public record VolumeUse(
 
     /// Returns the error message for a service that would have several tasks writing to a single-writer volume.
     public static String multiTaskMessage(String service, String volume, String hostname) {
-        return "volume %s is on %s and has one writer, and service %s would have several tasks. Give the volume a label: %s=many if they can share its files, or %s=false if each node may have its own. Or put {{.Task.Slot}} into its name"
-                .formatted(volume, hostname, service, Label.VOLUME_WRITERS, Label.VOLUME_PIN);
+        return PreflightText.ONE_WRITER_SEVERAL_TASKS.format(
+                volume, hostname, service, Label.VOLUME_WRITERS, Label.VOLUME_PIN);
     }
 }

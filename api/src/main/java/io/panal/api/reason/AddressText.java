@@ -30,7 +30,7 @@ public enum AddressText implements ReasonKind {
             "ese host recibe parte de los clientes: quita allí la dirección, y evita que tu servidor DHCP la reparta"),
     ADD_CANDIDATE("add a node in its subnet", "añade un nodo en su subred"),
     ADD_CONSTRAINED_CANDIDATE("add a node in its subnet that meets {+}", "añade un nodo en su subred que cumpla $1"),
-    BOTH_CONSTRAINTS("{+} and {+}", "$1 y $2"),
+    BOTH_CONSTRAINTS("{,} and {,}", "$1 y $2"),
     WITH_HOOK_LABELS("{*}, with the labels that the hook names", "$1, con las etiquetas que nombra el hook"),
     START_CANDIDATE("start node {}", "arranca el nodo $1"),
     PORT_BLOCKED("the firewall's {+} blocks port {}", "el cortafuegos bloquea el puerto $2 ($1)"),

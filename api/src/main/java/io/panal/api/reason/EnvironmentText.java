@@ -23,7 +23,18 @@ public enum EnvironmentText implements ReasonKind {
             "la versión $1 de $2 no tiene el servicio $3, así que nada ha construido su imagen: despliégalo antes allí"),
     NO_VISIBLE_ROUTE(
             "stack {} has no route that you may see: `panal route ls` lists the routes",
-            "el stack $1 no tiene ninguna ruta que puedas ver: `panal route ls` muestra las rutas");
+            "el stack $1 no tiene ninguna ruta que puedas ver: `panal route ls` muestra las rutas"),
+    STACK_IS_EMPTY("nothing found in stack: {}", "no se encontró nada en el stack: $1"),
+    INVALID_STORED_NAME(
+            "a variable's name has letters, digits and `_`, and does not begin with a digit or COMPOSE_",
+            "el nombre de una variable tiene letras, dígitos y `_`, y no empieza por un dígito ni por COMPOSE_"),
+    PROMOTED_TO_ITSELF("stack {} cannot be promoted to itself", "el stack $1 no se puede promover a sí mismo"),
+    EMPTY_STORED_SECRET("a secret cannot be empty", "un secreto no puede estar vacío"),
+    STACK_LACKS_SECRET("stack {} has no secret {}", "el stack $1 no tiene el secreto $2"),
+    PROMOTION_KEEPS_IMAGE(
+            "{} runs {}, as its files say; {} has {}", "$1 ejecuta $2, como dicen sus archivos; $3 tiene $4"),
+    PATCH_INCOMPLETE("not all services have the change: {*}", "no todos los servicios tienen el cambio: $1"),
+    REPEAT_PATCH("Repeat it, or deploy the stack.", "Repítelo, o despliega el stack.");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings
     private final Wording wording;

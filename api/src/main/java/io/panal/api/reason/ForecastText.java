@@ -37,7 +37,7 @@ public enum ForecastText implements ReasonKind {
             "{*} on other nodes, because a fence needs a quorum",
             "$1 en otros nodos, porque su protección (fence) necesita quórum"),
     SERVICE_STOPS("the service stops; {*}", "el servicio se detiene; $1"),
-    MOVE_TO("{*} to {+}", "$1 a $2"),
+    MOVE_TO("{*} to {,}", "$1 a $2"),
     AFTER_FENCE("{*} after the fence's {} s", "$1 tras los $2 s de la protección (fence)"),
     WORK_BEGINS_ANEW("the work begins anew", "el trabajo empieza de nuevo"),
     AWAY_UNTIL_THEN("the service is away until then", "hasta entonces el servicio no está disponible"),

@@ -26,7 +26,7 @@ public interface ReasonKind {
             filled[hole.index()] = value instanceof Reason reason
                     ? reason
                     : switch (hole.content()) {
-                        case WORD, WORDS -> Reason.plain(value.toString());
+                        case WORD, WORDS, NAMES -> Reason.plain(value.toString());
                         case REASON -> StoredSentences.recover(value.toString());
                         case QUOTATION -> Reason.quotation(value.toString());
                     };

@@ -44,7 +44,23 @@ public enum RecoveredText implements ReasonKind {
     MEMORY_FOR_NODES("other nodes", "otros nodos"),
     MEMORY_FOR_IMAGES("images", "las imágenes"),
     MEMORY_FOR_MANAGERS("the managers", "los managers"),
-    LABEL_NEEDS_JSON("label {}: write a JSON object, such as {+}", "etiqueta $1: escribe un objeto JSON, como $2");
+    LABEL_NEEDS_JSON("label {}: write a JSON object, such as {+}", "etiqueta $1: escribe un objeto JSON, como $2"),
+    THREE_ALTERNATIVES("{} or {} or {}", "$1, $2 o $3"),
+    FOUR_ALTERNATIVES("{} or {} or {} or {}", "$1, $2, $3 o $4"),
+    THE_NETWORK("network {}", "la red $1"),
+    THE_SECRET("secret {}", "el secreto $1"),
+    THE_CONFIG("config {}", "la configuración $1"),
+    STATE_PAUSED("paused: {*}", "en pausa: $1"),
+    STATE_ROLLBACK_PAUSED("rollback paused: {*}", "rollback en pausa: $1"),
+    AWAITED_VERDICT("Waiting: {*}", "Esperando: $1"),
+    KEY_NEEDS_VALUE("{}.io.panal.{}: write {*}", "$1.io.panal.$2: escribe $3"),
+    KEY_NEEDS_VALUE_SUCH_AS("{}.io.panal.{}: write {*}, such as {}", "$1.io.panal.$2: escribe $3, como $4"),
+    KEY_NEEDS_JSON(
+            "{}.io.panal.{}: write a JSON object, such as {+}", "$1.io.panal.$2: escribe un objeto JSON, como $3"),
+    SHARE_WITH_DEVICE("volume {} ({})", "el volumen $1 ($2)"),
+    BIND_SOURCE_MISSING(
+            "invalid mount config for type \"bind\": bind source path does not exist: {+}",
+            "el origen del montaje bind no existe: $1");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings
     private final Wording wording;

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Finds the kind of a sentence that has none: one from a field of Docker's or from the cluster's state, a node's
@@ -21,19 +22,33 @@ public final class StoredSentences {
     /// Limits the nesting of reasons.
     private static final int DEPTH_MAX = 12;
 
-    private record Candidate(ReasonKind kind, Template template) {
-        /// Returns the sentence without its holes.
-        String fixedText() {
-            return template.fill(Collections.nCopies(template.valueCount(), ""));
+    /// The number of characters that a kind needs beside its holes, to be found after an unknown text.
+    private static final int FIXED_LENGTH_MIN = 16;
+
+    /// A kind that a sentence may have.
+    ///
+    /// @param fixedText the kind's sentence without its holes
+    private record Candidate(ReasonKind kind, Template template, String fixedText) {
+        static Candidate of(ReasonKind kind) {
+            Template template = kind.wording().parse();
+            return new Candidate(kind, template, template.fill(Collections.nCopies(template.valueCount(), "")));
         }
     }
 
+    /// One search for the values of a sentence.
+    ///
+    /// @param accepts the test that each value must pass
+    /// @param texts the values found so far
+    private record Search(String sentence, Predicate<String> accepts, List<String> texts) {}
+
     /// The kinds that have words, the most specific first. Mere punctuation would match any program's text.
     private static final List<Candidate> CANDIDATES = ReasonKinds.all().stream()
-            .map(kind -> new Candidate(kind, kind.wording().parse()))
+            .map(Candidate::of)
             .filter(candidate -> candidate.fixedText().chars().anyMatch(Character::isLetter))
             .sorted(Comparator.comparingInt(candidate -> -candidate.fixedText().length()))
             .toList();
+
+    private static final Candidate PROBE = Candidate.of(UpdateText.PROBE_FAILS);
 
     private int steps;
 
@@ -49,32 +64,35 @@ public final class StoredSentences {
             return Reason.quotation(sentence);
         }
         Optional<Reason> whole = readKind(sentence, depth);
-        // A kind such as `{+} and {+}` would take a name, its colon and half of its reason for one value.
-        Optional<Reason> named =
-                whole.filter(reason -> beginsWith(reason, "{+}")).flatMap(_ -> readAfterName(sentence, depth));
-        if (named.isPresent()) {
-            return named.get();
-        }
         if (whole.isPresent() && !mayHaveCutAClause(whole.get())) {
             return whole.get();
         }
+        Optional<Reason> named = readAfterName(sentence, depth);
+        if (named.isPresent() && countQuotedCharacters(named.get()) == 0) {
+            return named.get();
+        }
         Optional<Reason> clauses = readClauses(sentence, "; ", CommonText.AND, depth)
                 .or(() -> readClauses(sentence, ": ", CommonText.BECAUSE, depth))
-                .or(() -> readClauses(sentence, ". ", CommonText.NEXT_SENTENCE, depth))
-                .or(() -> readAfterName(sentence, depth));
-        return Stream.concat(whole.stream(), clauses.stream())
+                .or(() -> readClauses(sentence, ". ", CommonText.NEXT_SENTENCE, depth));
+        return Stream.of(whole, clauses, named)
+                .flatMap(Optional::stream)
                 .min(Comparator.comparingInt(StoredSentences::countQuotedCharacters))
                 .orElseGet(() -> Reason.quotation(sentence));
     }
 
-    /// Returns whether a kind that begins with a hole has left a quotation. A kind such as `{*} to {*}` also fits
-    /// sentences in which its word belongs to a later clause.
+    /// Returns whether a kind has left a quotation that may be the rest of another clause. A kind such as
+    /// `{*}, but {*}` also fits sentences in which its word belongs to a later clause, and a last hole takes all
+    /// further clauses.
     private static boolean mayHaveCutAClause(Reason reason) {
-        return countQuotedCharacters(reason) > 0 && beginsWith(reason, "{");
-    }
-
-    private static boolean beginsWith(Reason reason, String wording) {
-        return ReasonKinds.find(reason.kind()).orElseThrow().wording().english().startsWith(wording);
+        if (countQuotedCharacters(reason) == 0) {
+            return false;
+        }
+        boolean beginsWithHole = ReasonKinds.find(reason.kind())
+                .orElseThrow()
+                .wording()
+                .english()
+                .startsWith("{");
+        return beginsWithHole || reason.values().getLast().text().contains("; ");
     }
 
     private static int countQuotedCharacters(Reason reason) {
@@ -112,46 +130,119 @@ public final class StoredSentences {
 
     private Optional<Reason> readKind(String sentence, int depth) {
         for (Candidate candidate : CANDIDATES) {
-            Template template = candidate.template();
-            if (!sentence.startsWith(template.prefix())) {
-                continue;
-            }
-            var texts = new String[template.valueCount()];
-            if (fillHoles(sentence, template.prefix().length(), template.holes(), texts)
-                    && template.fill(Arrays.asList(texts)).equals(sentence)) {
-                Object[] values = Arrays.copyOf(texts, texts.length, Object[].class);
-                for (Hole hole : template.holes()) {
-                    if (hole.content() == Content.REASON) {
-                        values[hole.index()] = read(texts[hole.index()], depth + 1);
-                    }
+            if (sentence.startsWith(candidate.template().prefix())) {
+                Optional<Reason> reason = readAs(candidate, sentence, depth);
+                if (reason.isPresent()) {
+                    return reason;
                 }
-                return Optional.of(candidate.kind().with(values));
             }
         }
         return Optional.empty();
     }
 
+    /// Reads a sentence that begins like a kind's sentence as that kind.
+    private Optional<Reason> readAs(Candidate candidate, String sentence, int depth) {
+        Template template = candidate.template();
+        Optional<List<String>> texts = split(sentence, template, _ -> true);
+        if (texts.isEmpty() || takesHeading(template, texts.get())) {
+            return Optional.empty();
+        }
+        // In `{*} ({*} ago)`, the shortest first value would end at a parenthesis of its own.
+        List<String> chosen = texts.get().stream().allMatch(StoredSentences::opensEachParenthesis)
+                ? texts.get()
+                : split(sentence, template, StoredSentences::opensEachParenthesis)
+                        .orElse(texts.get());
+        Object[] values = chosen.toArray();
+        for (Hole hole : template.holes()) {
+            if (hole.content() == Content.REASON) {
+                values[hole.index()] = read(chosen.get(hole.index()), depth + 1);
+            } else if (hole.content() == Content.QUOTATION) {
+                values[hole.index()] = readQuotation(chosen.get(hole.index()), depth + 1);
+            }
+        }
+        Reason reason = candidate.kind().with(values);
+        return isGuess(candidate, reason) ? Optional.empty() : Optional.of(reason);
+    }
+
+    /// Returns whether only a few words after an unknown text, as in `{*} waits for {*}`, speak for a kind.
+    private static boolean isGuess(Candidate candidate, Reason reason) {
+        if (!candidate.template().prefix().isEmpty() || candidate.fixedText().length() >= FIXED_LENGTH_MIN) {
+            return false;
+        }
+        Reason first = reason.values().getFirst();
+        return first.isQuotation()
+                || (countQuotedCharacters(first) > 0
+                        && reason.values().getLast().isQuotation());
+    }
+
+    /// Reads another program's text. A node reports the failure of its own probe in place of a health check's output.
+    private Reason readQuotation(String text, int depth) {
+        return text.startsWith(PROBE.template().prefix()) && depth <= DEPTH_MAX
+                ? readAs(PROBE, text, depth).orElseGet(() -> Reason.quotation(text))
+                : Reason.quotation(text);
+    }
+
+    /// Returns whether a kind such as `{+} is no path` has taken a name and its colon for a part of its first value.
+    private static boolean takesHeading(Template template, List<String> texts) {
+        if (!template.prefix().isEmpty()) {
+            return false;
+        }
+        Hole first = template.holes().getFirst();
+        return first.content() == Content.WORDS && texts.get(first.index()).contains(": ");
+    }
+
+    /// Returns the shortest accepted values with which a template gives the sentence.
+    private Optional<List<String>> split(String sentence, Template template, Predicate<String> accepts) {
+        if (!sentence.endsWith(template.suffix())) {
+            return Optional.empty();
+        }
+        var search = new Search(sentence, accepts, Arrays.asList(new String[template.valueCount()]));
+        boolean fits = fillHoles(search, template.prefix().length(), template.holes())
+                && template.fill(search.texts()).equals(sentence);
+        return fits ? Optional.of(search.texts()) : Optional.empty();
+    }
+
     /// Matches the rest of a sentence against the remaining holes, and stores the shortest values that fit.
-    private boolean fillHoles(String sentence, int from, List<Hole> holes, String[] texts) {
+    private boolean fillHoles(Search search, int from, List<Hole> holes) {
+        String sentence = search.sentence();
         if (holes.isEmpty()) {
             return from == sentence.length();
         }
-        if (!sentence.endsWith(holes.getLast().suffix())) {
-            return false;
-        }
         Hole hole = holes.getFirst();
         String suffix = hole.suffix();
-        int blank = hole.content() == Content.WORD ? sentence.indexOf(' ', from) : -1;
-        int last = blank < 0 ? sentence.length() : blank;
+        int last = findLongestEnd(sentence, from, hole.content());
         int end = holes.size() == 1 ? sentence.length() - suffix.length() : sentence.indexOf(suffix, from);
         while (end >= from && end <= last && takeStep()) {
-            texts[hole.index()] = sentence.substring(from, end);
-            if (fillHoles(sentence, end + suffix.length(), holes.subList(1, holes.size()), texts)) {
+            String text = sentence.substring(from, end);
+            search.texts().set(hole.index(), text);
+            if (search.accepts().test(text)
+                    && fillHoles(search, end + suffix.length(), holes.subList(1, holes.size()))) {
                 return true;
             }
             end = end == last ? -1 : sentence.indexOf(suffix, end + 1);
         }
         return false;
+    }
+
+    /// Returns the position at which a hole's value ends at the latest.
+    private static int findLongestEnd(String sentence, int from, Content content) {
+        int blank = content == Content.WORD || content == Content.NAMES ? sentence.indexOf(' ', from) : -1;
+        while (content == Content.NAMES && blank > from && sentence.charAt(blank - 1) == ',') {
+            blank = sentence.indexOf(' ', blank + 1);
+        }
+        return blank < 0 ? sentence.length() : blank;
+    }
+
+    private static boolean opensEachParenthesis(String text) {
+        int open = 0;
+        for (int at = 0; at < text.length() && open >= 0; at++) {
+            if (text.charAt(at) == '(') {
+                open++;
+            } else if (text.charAt(at) == ')') {
+                open--;
+            }
+        }
+        return open >= 0;
     }
 
     private boolean takeStep() {

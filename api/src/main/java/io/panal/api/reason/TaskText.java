@@ -16,9 +16,15 @@ public enum TaskText implements ReasonKind {
             "no superó su comprobación de salud: $1",
             "failed its health check: $1"),
     NO_IMAGE("No such image: {}", "no existe la imagen $1", "there is no image $1"),
-    NO_IMAGE_BECAUSE("No such image: {} ({\"})", "no existe la imagen $1: $2", "there is no image $1: $2"),
+    NO_IMAGE_BECAUSE("No such image: {} ({*})", "no existe la imagen $1: $2", "there is no image $1: $2"),
     ORPHANED("task belonged to a node that was down too long", "su nodo estuvo demasiado tiempo sin responder"),
-    NONE_GIVEN("the node gave no reason", "el nodo no dio ningún motivo");
+    NONE_GIVEN("the node gave no reason", "el nodo no dio ningún motivo"),
+    PENDING_SCHEDULING("pending task scheduling", "pendiente de asignación"),
+    ASSIGNED_BY_SCHEDULER("scheduler assigned task to node", "el planificador asignó la tarea a un nodo"),
+    CONFIRMED_BY_SCHEDULER(
+            "scheduler confirmed task can run on preassigned node",
+            "el planificador confirmó que la tarea puede ejecutarse en su nodo"),
+    NODE_WAS_DELETED("Task belonged to a node that has been deleted", "su nodo fue eliminado");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings
     private final Wording wording;

@@ -5,9 +5,9 @@ import java.util.List;
 
 /// The sentence of a kind of reason in each language.
 ///
-/// The English sentence has a hole for each value: `{}` for a word, `{+}` for several, `{*}` for a further reason,
-/// and `{"}` for another program's text. Holes take the values in their order, unless they have numbers, as `{2}`
-/// and `{1*}` do. A translation names the values by `$1`, `$2`.
+/// The English sentence has a hole for each value: `{}` for a word, `{+}` for several, `{,}` for names with commas
+/// between them, `{*}` for a further reason, and `{"}` for another program's text. Holes take the values in their
+/// order, unless they have numbers, as `{2}` and `{1*}` do. A translation names the values by `$1`, `$2`.
 ///
 /// @param plainEnglish what the page shows in place of a terse sentence of Docker; empty if it shows the sentence
 public record Wording(String english, String spanish, String plainEnglish) {
@@ -15,6 +15,7 @@ public record Wording(String english, String spanish, String plainEnglish) {
     public enum Content {
         WORD,
         WORDS,
+        NAMES,
         REASON,
         QUOTATION
     }
@@ -36,6 +37,11 @@ public record Wording(String english, String spanish, String plainEnglish) {
                 count = Math.max(count, hole.index() + 1);
             }
             return count;
+        }
+
+        /// Returns the text after the last hole; the whole sentence if it has no hole.
+        String suffix() {
+            return holes.isEmpty() ? prefix : holes.getLast().suffix();
         }
 
         /// Returns the sentence with these values in its holes.
@@ -65,6 +71,7 @@ public record Wording(String english, String spanish, String plainEnglish) {
             char first = english.charAt(start + 1);
             Content content = switch (english.charAt(close - 1)) {
                 case '+' -> Content.WORDS;
+                case ',' -> Content.NAMES;
                 case '*' -> Content.REASON;
                 case '"' -> Content.QUOTATION;
                 default -> Content.WORD;

@@ -3,6 +3,7 @@ package io.panal.api.request;
 import io.panal.api.address.Subnet;
 import io.panal.api.model.Node;
 import io.panal.api.model.TaskSpec;
+import io.panal.api.reason.SpecText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -46,14 +47,14 @@ public record Constraint(String key, boolean equal, String value) {
             String key = expression.substring(0, at).strip();
             String value = expression.substring(at + operator.length()).strip();
             if (!KEY.matcher(key).matches()) {
-                throw new Malformed("key '%s' is invalid".formatted(key));
+                throw new Malformed(SpecText.INVALID_CONSTRAINT_KEY.format(key));
             }
             if (!VALUE.matcher(value).matches()) {
-                throw new Malformed("value '%s' is invalid".formatted(value));
+                throw new Malformed(SpecText.INVALID_CONSTRAINT_VALUE.format(value));
             }
             return new Constraint(key, operator.equals("=="), value);
         }
-        throw new Malformed("constraint expected one operator from ==, !=");
+        throw new Malformed(SpecText.CONSTRAINT_WITHOUT_OPERATOR.format());
     }
 
     /// Parses the placement constraints of a validated task spec.

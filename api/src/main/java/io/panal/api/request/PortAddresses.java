@@ -2,13 +2,14 @@ package io.panal.api.request;
 
 import io.panal.api.address.Ipv6Subnet;
 import io.panal.api.model.PortConfig;
+import io.panal.api.reason.SpecText;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Parses the host IP addresses on which a service's port can be published.
 public final class PortAddresses {
     /// The description of a valid address, for error messages.
-    public static final String EXPECTED = "an address that a node can have, such as 127.0.0.1 or ::1";
+    public static final String EXPECTED = SpecText.AN_ADDRESS_OF_A_NODE.format();
 
     /// Matches a unicast IPv4 address in dotted decimal form, without leading zeros.
     private static final Pattern IPV4 = Pattern.compile(

@@ -5,6 +5,7 @@ import io.panal.api.model.PortConfig;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TaskTemplate;
+import io.panal.api.reason.SpecText;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,8 +40,7 @@ public final class ServiceRules {
     private static final int SWAPPINESS_MAX = 100;
 
     /// The advice appended to errors about an invalid template.
-    private static final String PLACEHOLDER_HINT =
-            "use placeholders such as {{.Task.Slot}}, or {{\"{{\"}} for two braces";
+    private static final String PLACEHOLDER_HINT = SpecText.USE_PLACEHOLDERS.format("{{\"{{\"}}");
 
     private ServiceRules() {}
 
@@ -63,7 +63,7 @@ public final class ServiceRules {
         boolean isJob = spec.mode() instanceof ServiceSpec.Mode.ReplicatedJob
                 || spec.mode() instanceof ServiceSpec.Mode.GlobalJob;
         if (isJob && spec.updateConfig().isPresent()) {
-            throw ApiRefusal.invalid("Jobs may not have an update config");
+            throw ApiRefusal.invalid(SpecText.JOB_WITH_UPDATE_CONFIG.format());
         }
         spec.updateConfig().ifPresent(ServiceRules::checkUpdate);
         spec.rollbackConfig().ifPresent(ServiceRules::checkUpdate);
@@ -76,10 +76,10 @@ public final class ServiceRules {
             throw ApiRefusal.invalid("meta: name must be provided");
         }
         if (!DNS_NAME.matcher(name).matches()) {
-            throw ApiRefusal.invalid("name must be valid as a DNS name component");
+            throw ApiRefusal.invalid(SpecText.NAME_IS_NO_DNS_LABEL.format());
         }
         if (name.length() > 63) {
-            throw ApiRefusal.invalid("name must be 63 characters or fewer");
+            throw ApiRefusal.invalid(SpecText.SERVICE_NAME_TOO_LONG.format());
         }
     }
 
@@ -91,8 +91,8 @@ public final class ServiceRules {
             checkSwap(resources);
         });
         task.restartPolicy().ifPresent(policy -> {
-            refuseNegative(policy.delay(), "TaskSpec: restart-delay cannot be negative");
-            refuseNegative(policy.window(), "TaskSpec: restart-window cannot be negative");
+            refuseNegative(policy.delay(), SpecText.NEGATIVE_RESTART_DELAY.format());
+            refuseNegative(policy.window(), SpecText.NEGATIVE_RESTART_WINDOW.format());
         });
         task.placement().ifPresent(placement -> placement.constraints().forEach(ServiceRules::checkConstraint));
         task.containerSpec().ifPresent(ServiceRules::checkContainer);
@@ -101,11 +101,10 @@ public final class ServiceRules {
     /// Rejects a CPU or memory amount below Docker's minimum; 0 means unset.
     private static void checkMinimumResources(long nanoCpus, long memoryBytes) {
         if (nanoCpus != 0 && nanoCpus < NANO_CPUS_MIN) {
-            throw ApiRefusal.invalid(
-                    "invalid cpu value %s: Must be at least 0.001".formatted(formatDecimal(nanoCpus / 1e9)));
+            throw ApiRefusal.invalid(SpecText.TOO_LITTLE_CPU.format(formatDecimal(nanoCpus / 1e9)));
         }
         if (memoryBytes != 0 && memoryBytes < MEMORY_BYTES_MIN) {
-            throw ApiRefusal.invalid("invalid memory value %d: Must be at least 4MiB".formatted(memoryBytes));
+            throw ApiRefusal.invalid(SpecText.MEMORY_BELOW_MINIMUM.format(memoryBytes));
         }
     }
 
@@ -114,16 +113,14 @@ public final class ServiceRules {
         long memory = resources.limits().map(TaskSpec.Limit::memoryBytes).orElse(0L);
         long swap = resources.swapBytes().orElse(-1L);
         if (swap < -1) {
-            throw ApiRefusal.invalid(
-                    "invalid swap value %d: it must be at least 0, or -1 for no limit".formatted(swap));
+            throw ApiRefusal.invalid(SpecText.INVALID_SWAP.format(swap));
         }
         if (resources.swapBytes().isPresent() && memory == 0) {
-            throw ApiRefusal.invalid("a swap limit needs a memory limit");
+            throw ApiRefusal.invalid(SpecText.SWAP_WITHOUT_MEMORY.format());
         }
         long swappiness = resources.memorySwappiness().orElse(-1L);
         if (swappiness < -1 || swappiness > SWAPPINESS_MAX) {
-            throw ApiRefusal.invalid(
-                    "invalid memory swappiness %d: use 0 to 100, or -1 for the host's value".formatted(swappiness));
+            throw ApiRefusal.invalid(SpecText.INVALID_SWAPPINESS.format(swappiness));
         }
     }
 
@@ -159,17 +156,16 @@ public final class ServiceRules {
     /// Validates a container spec's image, mount targets, secrets, configs, health check and security options.
     private static void checkContainer(ContainerSpec container) {
         if (container.image().isEmpty()) {
-            throw ApiRefusal.invalid("ContainerSpec: image reference must be provided");
+            throw ApiRefusal.invalid(SpecText.SPEC_WITHOUT_IMAGE.format());
         }
         if (container.image().length() > IMAGE_CHARACTERS_MAX
                 || !IMAGE.matcher(container.image()).matches()) {
-            throw ApiRefusal.invalid(
-                    "ContainerSpec: \"%s\" is not a valid repository/tag".formatted(container.image()));
+            throw ApiRefusal.invalid(SpecText.INVALID_IMAGE_NAME.format(container.image()));
         }
         Set<String> targets = new TreeSet<>();
         for (ContainerSpec.Mount mount : container.mounts()) {
             if (!targets.add(mount.target())) {
-                throw ApiRefusal.invalid("ContainerSpec: duplicate mount point: " + mount.target());
+                throw ApiRefusal.invalid(SpecText.DUPLICATE_MOUNT_POINT.format(mount.target()));
             }
         }
         checkFiles(container);
@@ -202,8 +198,8 @@ public final class ServiceRules {
             }
             String other = taken.put(reference.kind() + target, reference.name());
             if (other != null) {
-                throw ApiRefusal.invalid("%s references '%s' and '%s' have a conflicting target: '%s'"
-                        .formatted(reference.kind(), other, reference.name(), target));
+                throw ApiRefusal.invalid(
+                        SpecText.CONFLICTING_FILE_TARGETS.format(reference.kind(), other, reference.name(), target));
             }
         }
     }
@@ -213,16 +209,15 @@ public final class ServiceRules {
     private static void checkTemplates(ContainerSpec container, Map<String, String> labels) {
         TaskTemplate template = TaskTemplate.forValidation(labels);
         if (template.expand(container.hostname()).isEmpty()) {
-            throw ApiRefusal.invalid(
-                    "expanding hostname failed: %s; %s".formatted(container.hostname(), PLACEHOLDER_HINT));
+            throw ApiRefusal.invalid(SpecText.HOSTNAME_NOT_EXPANDED.format(container.hostname(), PLACEHOLDER_HINT));
         }
         if (template.expandHostname(container.hostname()).isEmpty()) {
-            throw ApiRefusal.invalid("the hostname has more than 253 characters, or its template needs too much work");
+            throw ApiRefusal.invalid(SpecText.HOSTNAME_TOO_LONG.format());
         }
         for (String variable : container.env()) {
             if (template.expand(variable).isEmpty()) {
                 throw ApiRefusal.invalid(
-                        "expanding env failed: %s; %s".formatted(variable.split("=", 2)[0], PLACEHOLDER_HINT));
+                        SpecText.VARIABLE_NOT_EXPANDED.format(variable.split("=", 2)[0], PLACEHOLDER_HINT));
             }
         }
     }
@@ -232,7 +227,7 @@ public final class ServiceRules {
         checkHealthDuration("Interval", health.interval());
         checkHealthDuration("Timeout", health.timeout());
         if (health.retries() < 0) {
-            throw ApiRefusal.invalid("ContainerSpec: Retries in HealthConfig cannot be negative");
+            throw ApiRefusal.invalid(SpecText.NEGATIVE_HEALTH_RETRIES.format());
         }
         checkHealthDuration("StartPeriod", health.startPeriod());
     }
@@ -241,16 +236,16 @@ public final class ServiceRules {
     private static void checkHealthDuration(String field, Optional<Duration> duration) {
         if (duration.filter(value -> !value.isZero() && value.compareTo(Duration.ofMillis(1)) < 0)
                 .isPresent()) {
-            throw ApiRefusal.invalid("ContainerSpec: %s in HealthConfig cannot be less than 1ms".formatted(field));
+            throw ApiRefusal.invalid(SpecText.HEALTH_TIME_TOO_SHORT.format(field));
         }
     }
 
     /// Rejects update or rollback settings with a negative duration, or a failure ratio outside 0 to 1.
     private static void checkUpdate(ServiceSpec.UpdateConfig update) {
-        refuseNegative(update.delay(), "TaskSpec: update-delay cannot be negative");
-        refuseNegative(update.monitor(), "TaskSpec: update-monitor cannot be negative");
+        refuseNegative(update.delay(), SpecText.NEGATIVE_UPDATE_DELAY.format());
+        refuseNegative(update.monitor(), SpecText.NEGATIVE_UPDATE_MONITOR.format());
         if (update.maxFailureRatio() < 0 || update.maxFailureRatio() > 1) {
-            throw ApiRefusal.invalid("TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1");
+            throw ApiRefusal.invalid(SpecText.INVALID_FAILURE_RATIO.format());
         }
     }
 
@@ -261,17 +256,15 @@ public final class ServiceRules {
             checkPort("target", port.targetPort(), 1);
             checkPort("published", port.publishedPort(), 0);
             if (endpoint.mode().equals("dnsrr") && port.publishMode() == PortConfig.PublishMode.INGRESS) {
-                throw ApiRefusal.invalid(
-                        "EndpointSpec: port published with ingress mode can't be used with dnsrr mode");
+                throw ApiRefusal.invalid(SpecText.INGRESS_WITH_DNSRR.format());
             }
             if (port.protocol() == PortConfig.Protocol.SCTP) {
-                throw ApiRefusal.invalid("EndpointSpec: port %d/sctp cannot be published, only tcp and udp can"
-                        .formatted(port.targetPort()));
+                throw ApiRefusal.invalid(SpecText.SCTP_NOT_PUBLISHED.format(port.targetPort()));
             }
             checkAddress(port);
             List<PortConfig> alike = published.computeIfAbsent(port.publishedPort(), _ -> new ArrayList<>());
             if (port.publishedPort() != 0 && alike.stream().anyMatch(port::overlaps)) {
-                throw ApiRefusal.invalid("EndpointSpec: duplicate published ports provided");
+                throw ApiRefusal.invalid(SpecText.DUPLICATE_PUBLISHED_PORTS.format());
             }
             alike.add(port);
         }
@@ -285,7 +278,7 @@ public final class ServiceRules {
                             ApiRefusal.invalid("EndpointSpec: the text after @ in the port's name \"%s\" is not %s"
                                     .formatted(port.name(), PortAddresses.EXPECTED)));
             if (!address.equals(written)) {
-                throw ApiRefusal.invalid("EndpointSpec: write the address %s as %s".formatted(written, address));
+                throw ApiRefusal.invalid(SpecText.ADDRESS_NOT_CANONICAL.format(written, address));
             }
         });
         if (port.address().equals("::1") && port.protocol() == PortConfig.Protocol.UDP) {
@@ -297,8 +290,7 @@ public final class ServiceRules {
     /// client would silently publish nothing.
     private static void checkPort(String kind, int port, int minimum) {
         if (port < minimum || port > 65535) {
-            throw ApiRefusal.invalid(
-                    "EndpointSpec: invalid %s port %d: must be from %d to 65535".formatted(kind, port, minimum));
+            throw ApiRefusal.invalid(SpecText.SPEC_PORT_OUT_OF_RANGE.format(kind, port, minimum));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.api.text;
 
+import io.panal.api.reason.ComposeText;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
@@ -21,7 +22,7 @@ public final class Suggestions {
     /// letter; an empty string if no known word is close.
     public static String forComposeMessage(String word, Collection<String> known) {
         return nearest(word, known, (Math.min(word.length(), 12) + 1) / 3)
-                .map("; did you mean `%s`?"::formatted)
+                .map(nearest -> "; " + ComposeText.DID_YOU_MEAN_KEY.format(nearest))
                 .orElse("");
     }
 

@@ -28,9 +28,17 @@ class StoredSentencesTest {
             No such image: x:1 (costs $1 (or more))                 | NO_IMAGE_BECAUSE(x:1, <costs $1 (or more)>)
             its tasks end: task: non-zero exit (1)                  | BECAUSE(ITS_TASKS_END(), EXIT(1))
             service web: a task has failed; no task is ready        | OF_SERVICE(web, AND(A_TASK_FAILED(), NO_TASK_READY()))
-            a_b: update rolled back due to failure or early termination of task 1v2: No such image: x:1 (no public registry responds, and for x the variant 1 is not available here) | BECAUSE(a_b, UPDATE_ROLLED_BACK(TASK_ENDED_BECAUSE(1v2, NO_IMAGE_BECAUSE(x:1, <no public registry responds, and for x the variant 1 is not available here>))))
+            a_b: update rolled back due to failure or early termination of task 1v2: No such image: x:1 (no public registry responds, and for x the variant 1 is not available here) | BECAUSE(a_b, UPDATE_ROLLED_BACK(TASK_ENDED_BECAUSE(1v2, NO_IMAGE_BECAUSE(x:1, VARIANT_UNAVAILABLE(x, 1)))))
             shop_web: it has no task                                | BECAUSE(shop_web, HAS_NO_TASK())
             rpc error: code = Unknown desc = update out of sequence | RPC_ERROR(Unknown, OUT_OF_SEQUENCE())
+            unhealthy: GET / on port 80 responds with 500, unlike the previous version; if that is meant, set the label a=false (dockerexec: unhealthy container) | UNHEALTHY_BECAUSE(PROBE_FAILS(/, 80, PROBE_GETS_STATUS(500), a))
+            unhealthy: no task runs (dockerexec: unhealthy container) | UNHEALTHY_BECAUSE(<no task runs>)
+            No such image: x (manifest for x not found: it is gone) | NO_IMAGE_BECAUSE(x, MANIFEST_NOT_FOUND(x, <it is gone>))
+            user ana may not use more than 9 routes in a stack: only an administrator may | NEEDS_ADMINISTRATOR(ana, TOO_MANY_STACK_ROUTES(9))
+            web.1: failed, task: non-zero exit (3) (2 seconds ago)  | BECAUSE(web.1, TASK_STATE_BECAUSE(failed, EXIT(3), SECONDS(2)))
+            web: waits for service db to start: 0 of 1 tasks        | BECAUSE(web, AWAITS_START(db, TASK_COUNT(0, 1)))
+            Warning: /a b does not exist: correct the path          | WARNING_LINE(CONTEXT_MISSING(/a b))
+            the moon fails to rise and the sun waits for it         | <the moon fails to rise and the sun waits for it>
             write /dev/sda: no space left on device                 | <write /dev/sda: no space left on device>
             disk on fire: call somebody; now                        | <disk on fire: call somebody; now>
             """)

@@ -2,6 +2,7 @@ package io.panal.gate;
 
 import io.panal.api.model.Stored;
 import io.panal.api.model.User;
+import io.panal.api.reason.RightsText;
 import io.panal.api.request.ApiRefusal;
 import io.panal.api.request.Operation;
 import io.panal.api.request.Query;
@@ -77,9 +78,9 @@ final class RequestRights {
         if (right == Access.Right.ADMIN || right == Access.Right.HIDDEN) {
             throw new HttpRefusal(
                     right == Access.Right.ADMIN ? 403 : 404,
-                    "user %s may not do %s: only an administrator may".formatted(user.name(), caller.action())
+                    RightsText.ACTION_NEEDS_ADMINISTRATOR.format(user.name(), caller.action())
                             + (caller.call.path().startsWith("/volumes")
-                                    ? ". Use `panal volume` for a stack's volumes"
+                                    ? ". " + RightsText.USE_VOLUME_COMMAND.format()
                                     : ""));
         }
         Operation.Subject subject = caller.operation().orElseThrow().subject();
@@ -104,10 +105,7 @@ final class RequestRights {
             throw new HttpRefusal(403, reason.get());
         }
         if (right == Access.Right.DEPLOY && user.rights().deploy().isEmpty()) {
-            throw new HttpRefusal(
-                    403,
-                    "user %1$s may only view: an administrator can grant more with `panal user update %1$s --deploy STACK`"
-                            .formatted(user.name()));
+            throw new HttpRefusal(403, RightsText.MAY_ONLY_VIEW.format(user.name()));
         }
         String stack = isBuild(caller)
                 ? caller.call.query().text("stack")

@@ -3,6 +3,7 @@ package io.panal.tidy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.api.reason.DurationText;
+import io.panal.api.reason.KeyText;
 import io.panal.api.reason.ReasonKind;
 import io.panal.api.reason.ReasonKinds;
 import io.panal.api.reason.RecoveredText;
@@ -58,7 +59,8 @@ class ReasonKindsTest {
     }
 
     /// A kind that no code uses would let the daemon's sentence drift away from its translation. Some kinds are
-    /// only recovered, which `StoredSentencesTest` and `MemoryRefusalsTest` check.
+    /// only recovered, which `StoredSentencesTest` and `MemoryRefusalsTest` check. A table of text names those of
+    /// `KeyText`, which `TreatmentsTest` checks.
     @Test
     void mainCodeUsesEachKind() {
         Set<String> used = Code.MAIN.stream()
@@ -71,7 +73,8 @@ class ReasonKindsTest {
 
         assertThat(ReasonKinds.all())
                 .filteredOn(kind ->
-                        !(kind instanceof DurationText || kind instanceof RecoveredText) && !used.contains(kind.name()))
+                        !(kind instanceof DurationText || kind instanceof RecoveredText || kind instanceof KeyText)
+                                && !used.contains(kind.name()))
                 .isEmpty();
     }
 
@@ -79,7 +82,7 @@ class ReasonKindsTest {
     void thePagesTableIsMadeFromTheKinds() throws IOException {
         String table = ReasonKinds.all().stream()
                 .map(kind -> Stream.of(formatEnglish(kind), kind.wording().spanish())
-                        .map(text -> "'" + text.replace("'", "\\'") + "'")
+                        .map(text -> "'" + text.replace("'", "\\'").replace("\n", "\\n") + "'")
                         .collect(Collectors.joining(", ", "    " + kind.name() + ": [", "],\n")))
                 .collect(Collectors.joining("", """
                         // ReasonKindsTest makes this file from the tables of io.panal.api.reason.

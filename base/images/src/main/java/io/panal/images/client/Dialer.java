@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.api.reason.PullText;
 import io.panal.images.outside.TlsFailures;
 import io.panal.images.outside.UnreachableAddressException;
 import io.panal.images.outside.WebClient;
@@ -149,7 +150,7 @@ final class Dialer {
     private static URI url(String host) throws RegistryException {
         URI url = URI.create("https://" + host);
         if (url.getHost() == null) {
-            throw RegistryException.invalid("\"%s\" is not a valid host name of a registry".formatted(host));
+            throw RegistryException.invalid(PullText.INVALID_REGISTRY_HOST.format(host));
         }
         return url;
     }

@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.api.reason.PullText;
 import io.panal.kernel.system.PlatformThreads;
 import io.panal.kernel.system.ResolvConf;
 import java.io.IOException;
@@ -36,7 +37,7 @@ final class NameLookup {
         FutureTask<InetAddress[]> lookup = new FutureTask<>(() -> InetAddress.getAllByName(host));
         if (!PlatformThreads.tryStart(
                 () -> Thread.ofPlatform().daemon().name("lookup " + host).start(lookup))) {
-            throw lookupFailure(host, "this host has run out of PIDs");
+            throw lookupFailure(host, PullText.NO_PIDS_FOR_LOOKUP.format());
         }
         try {
             return List.of(lookup.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));

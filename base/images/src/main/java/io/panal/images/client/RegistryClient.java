@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.api.reason.PullText;
 import io.panal.api.text.StackImageNames;
 import io.panal.images.client.RegistrySession.Call;
 import io.panal.images.outside.OutboundSettings;
@@ -109,8 +110,7 @@ public final class RegistryClient implements AutoCloseable {
     /// @throws RegistryException with docker's message if the registry is unreachable
     public Repository repository(Reference name, RegistryCredentials credentials, Access access) throws IOException {
         if (name.domain().equals(StackImageNames.DOMAIN)) {
-            throw RegistryException.missing(
-                    "no registry has the images that a stack builds: run `panal stack deploy` in the project's directory");
+            throw RegistryException.missing(PullText.IMAGE_OF_A_BUILD.format());
         }
         return new Repository(
                 session(name.registryHost(), credentials, List.of(access.scope(name.path()))),

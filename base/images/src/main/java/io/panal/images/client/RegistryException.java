@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.api.reason.PullText;
 import io.panal.images.outside.SettingsException;
 import io.panal.images.reference.Reference;
 import java.io.IOException;
@@ -119,15 +120,13 @@ public final class RegistryException extends IOException {
     /// Returns a copy whose message has the prefix that `docker pull` uses for this error, such as "manifest for
     /// IMAGE not found".
     public RegistryException withPullPrefix(Reference reference) {
-        String prefix = switch (code) {
-            case "MANIFEST_UNKNOWN" -> "manifest for %s not found: ".formatted(reference.familiar());
-            case "NAME_UNKNOWN" -> "repository %s not found: ".formatted(reference.familiarName());
-            case "DENIED" ->
-                "pull access denied for %s, repository does not exist or may require 'docker login': "
-                        .formatted(reference.familiarName());
-            default -> "";
+        String message = switch (code) {
+            case "MANIFEST_UNKNOWN" -> PullText.MANIFEST_NOT_FOUND.format(reference.familiar(), getMessage());
+            case "NAME_UNKNOWN" -> PullText.REPOSITORY_NOT_FOUND.format(reference.familiarName(), getMessage());
+            case "DENIED" -> PullText.PULL_DENIED.format(reference.familiarName(), getMessage());
+            default -> String.valueOf(getMessage());
         };
-        return withMessage(prefix + getMessage());
+        return withMessage(message);
     }
 
     /// Returns a copy with advice for the user appended to the message.
@@ -167,7 +166,7 @@ public final class RegistryException extends IOException {
         return reportedError.orElseGet(() -> switch (status) {
             case 401 -> of(status, "UNAUTHORIZED", details(body).orElse("authentication required"));
             case 403 -> of(status, "DENIED", details(body).orElse("requested access to the resource is denied"));
-            case 404 -> of(status, "NOT_FOUND", "the registry responded with 404 Not Found");
+            case 404 -> of(status, "NOT_FOUND", PullText.REGISTRY_RESPONDS_404.format());
             case 429 -> of(status, "TOOMANYREQUESTS", "too many requests");
             default ->
                 new RegistryException(

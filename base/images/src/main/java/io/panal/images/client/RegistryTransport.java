@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.api.reason.PullText;
 import io.panal.images.outside.AddressRanges;
 import io.panal.images.outside.OutboundSettings;
 import io.panal.images.outside.SettingsException;
@@ -74,7 +75,7 @@ final class RegistryTransport implements AutoCloseable {
             response.body().close();
             currentRequest = buildRedirectRequest(first, WebAddresses.resolve(currentRequest.uri(), location));
         }
-        throw RegistryException.invalid("stopped after %d redirects".formatted(REDIRECTS_MAX))
+        throw RegistryException.invalid(PullText.TOO_MANY_REGISTRY_REDIRECTS.format(REDIRECTS_MAX))
                 .withRequestPrefix(describeRequest(first));
     }
 
@@ -121,8 +122,7 @@ final class RegistryTransport implements AutoCloseable {
                 && !AddressRanges.isThisHost(url.getHost());
         if (registry.isConfined() && !isRegistry && !isCertified && !dialer.isListed(base) && isLocal(url)) {
             throw RegistryException.invalid(
-                    "the registry names the loopback or link-local address %.200s: a deployer's registry may only if an administrator lists it in insecure-registries"
-                            .formatted(url.getHost()));
+                    PullText.REGISTRY_NAMES_LOCAL_ADDRESS.format("%.200s".formatted(url.getHost())));
         }
     }
 
@@ -164,7 +164,7 @@ final class RegistryTransport implements AutoCloseable {
         if (!isSameHost
                 && first.method().equals("POST")
                 && first.bodyPublisher().orElseThrow().contentLength() > 0) {
-            throw RegistryException.invalid("the token server redirects the login to " + to.getHost())
+            throw RegistryException.invalid(PullText.LOGIN_REDIRECTED.format(to.getHost()))
                     .withRequestPrefix(describeRequest(first));
         }
         return HttpRequest.newBuilder(first, (name, value) -> isSameHost || !name.equalsIgnoreCase("Authorization"))

@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.api.reason.PullText;
 import io.panal.images.client.RegistrySession.Call;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.Manifest;
@@ -116,11 +117,11 @@ public final class Repository {
             bytes = body.readNBytes(Manifest.LARGEST_BYTES + 1);
         }
         if (bytes.length > Manifest.LARGEST_BYTES) {
-            throw RegistryException.invalid("manifest of %s is larger than 4 MiB".formatted(name.familiar()));
+            throw RegistryException.invalid(PullText.MANIFEST_TOO_LARGE.format(name.familiar()));
         }
         if (Digest.isDigest(selector)
                 && !selector.equals(digest(selector, bytes).toString())) {
-            throw RegistryException.invalid("manifest verification failed for digest " + selector);
+            throw RegistryException.invalid(PullText.MANIFEST_DIGEST_DIFFERS.format(selector));
         }
         try {
             return Manifest.parse(

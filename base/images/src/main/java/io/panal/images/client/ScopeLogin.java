@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.api.reason.PullText;
 import io.panal.images.manifest.LimitedJson;
 import java.io.IOException;
 import java.io.InputStream;
@@ -94,7 +95,7 @@ final class ScopeLogin {
             return password.basicAuthHeader();
         }
         throw new RegistryException(
-                RegistryException.Kind.DENIED, RegistryException.NO_LOGIN, "no basic auth credentials");
+                RegistryException.Kind.DENIED, RegistryException.NO_LOGIN, PullText.NO_REGISTRY_LOGIN.format());
     }
 
     /// Obtains a bearer token from the token server that the registry's challenge names.
@@ -115,7 +116,7 @@ final class ScopeLogin {
             boolean hasLogin = !(credentials instanceof RegistryCredentials.Anonymous);
             if (response.statusCode() == 401 && hasLogin && !RegistryException.hasReason(bytes)) {
                 throw new RegistryException(
-                        RegistryException.Kind.DENIED, "UNAUTHORIZED", "unauthorized: incorrect username or password");
+                        RegistryException.Kind.DENIED, "UNAUTHORIZED", PullText.WRONG_REGISTRY_LOGIN.format());
             }
             if (response.statusCode() != 200) {
                 throw RegistryException.of(response.statusCode(), bytes, false);
@@ -131,8 +132,7 @@ final class ScopeLogin {
         // If the registry has a certificate, never send the password unencrypted.
         boolean isWeaker = endpoint.isChecked() && !"https".equals(realm.getScheme());
         if (isWeaker) {
-            throw RegistryException.invalid(
-                    "the registry names an insecure or invalid token server: " + challenge.parameter("realm"));
+            throw RegistryException.invalid(PullText.INSECURE_TOKEN_SERVER.format(challenge.parameter("realm")));
         }
         return realm;
     }

@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.api.reason.PullText;
 import io.panal.kernel.system.BlockInput;
 import java.io.IOException;
 import java.io.InputStream;
@@ -116,7 +117,7 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
             Signal signal = signals.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (signal == null) {
                 close();
-                throw new IOException("no data for " + timeout.toSeconds() + " s: i/o timeout");
+                throw new IOException(PullText.REGISTRY_STALLS.format(timeout.toSeconds()));
             }
             return signal;
         } catch (InterruptedException stopped) {

@@ -1,5 +1,6 @@
 package io.panal.images.debian;
 
+import io.panal.api.reason.PullText;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.debian.Packages.Archive;
@@ -107,16 +108,15 @@ public final class DebianImages {
                 .filter(part -> !COMPATIBLE_TAG_PARTS.contains(part))
                 .collect(Collectors.joining("-"));
         if (!requested.matches("[0-9.]*")) {
-            throw new IOException("no public registry responds, and for %s the variant %s is not available here"
-                    .formatted(recipe.get().name(), tag));
+            throw new IOException(
+                    PullText.VARIANT_UNAVAILABLE.format(recipe.get().name(), tag));
         }
         OciLayout image = openOrBuild(recipe.get(), cache, progress);
         String version = image.image().descriptor().annotations().getOrDefault(VERSION_ANNOTATION, "");
         if (requested.isEmpty() || version.matches(Pattern.quote(requested) + "([^0-9].*)?")) {
             return Optional.of(image);
         }
-        throw new IOException("no public registry responds, and for %s only version %s is available here, not %s"
-                .formatted(recipe.get().name(), version, tag));
+        throw new IOException(PullText.VERSION_UNAVAILABLE.format(recipe.get().name(), version, tag));
     }
 
     /// Pushes an image anonymously to a registry, and skips layers that the registry already has.

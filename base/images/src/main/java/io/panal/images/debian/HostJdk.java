@@ -1,5 +1,6 @@
 package io.panal.images.debian;
 
+import io.panal.api.reason.PullText;
 import io.panal.kernel.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,8 +44,6 @@ record HostJdk(Path home, String version) {
                 }
             }
         }
-        throw new IOException(
-                "no public registry responds, and this host has no JDK %1$d to make eclipse-temurin from: install one in %2$s, such as openjdk-%1$d-jdk-headless"
-                        .formatted(feature, INSTALLED_JDKS));
+        throw new IOException(PullText.NO_JDK_FOR_IMAGE.format(feature, INSTALLED_JDKS));
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.images.debian;
 
+import io.panal.api.reason.PullText;
 import io.panal.images.manifest.Platform;
 import io.panal.images.outside.OutboundSettings;
 import io.panal.kernel.system.Interrupts;
@@ -106,10 +107,7 @@ record HostProgram(List<String> command) {
         try {
             return builder.start();
         } catch (IOException missing) {
-            throw new IOException(
-                    "building an image from Debian's packages needs %s, which this host does not have"
-                            .formatted(command.getFirst()),
-                    missing);
+            throw new IOException(PullText.IMAGE_NEEDS_PROGRAM.format(command.getFirst()), missing);
         }
     }
 

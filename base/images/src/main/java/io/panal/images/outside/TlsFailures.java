@@ -1,5 +1,6 @@
 package io.panal.images.outside;
 
+import io.panal.api.reason.PullText;
 import java.nio.file.Path;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.cert.CertPathBuilderException;
@@ -50,15 +51,13 @@ public final class TlsFailures {
         if (alert.isPresent()) {
             String advice = directory
                     .map(place ->
-                            "; if %s wants a client certificate, put one that it accepts on this node at %s, with client.key beside it"
-                                    .formatted(host, place.resolve("client.cert")))
+                            "; " + PullText.REGISTRY_MAY_WANT_CERTIFICATE.format(host, place.resolve("client.cert")))
                     .orElse("");
             return Optional.of("remote error: tls: " + alert.get().replace('_', ' ') + advice);
         }
         if (directory.isPresent() && causes.stream().anyMatch(TlsFailures::indicatesPlainHttp)) {
             return Optional.of(
-                    "http: server gave HTTP response to HTTPS client; give the registry a certificate or, if you trust the network, add \"%s\" to insecure-registries in /etc/panal/daemon.json on each node, and run `systemctl reload panal`"
-                            .formatted(directory.get().getFileName()));
+                    PullText.REGISTRY_WITHOUT_TLS.format(directory.get().getFileName()));
         }
         if (isUnknownCa(failure)) {
             return Optional.of(VERIFICATION_FAILURE_PREFIX

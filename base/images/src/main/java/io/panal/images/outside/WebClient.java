@@ -1,5 +1,6 @@
 package io.panal.images.outside;
 
+import io.panal.api.reason.PullText;
 import io.panal.kernel.crypto.TlsContexts;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
@@ -213,9 +214,7 @@ public final class WebClient implements AutoCloseable {
         }
         if (message.startsWith(TUNNEL_REFUSED)) {
             return new IOException(
-                    "the proxy %s responded with status %s; if this host needs no proxy, add it to NO_PROXY"
-                            .formatted(proxy, message.substring(TUNNEL_REFUSED.length())),
-                    failure);
+                    PullText.PROXY_REFUSES_TUNNEL.format(proxy, message.substring(TUNNEL_REFUSED.length())), failure);
         }
         boolean isUnknown = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .anyMatch(UnresolvedAddressException.class::isInstance);
@@ -232,9 +231,8 @@ public final class WebClient implements AutoCloseable {
     private static SettingsException proxyAuthenticationFailure(ProxyServer proxy) {
         return new SettingsException(
                 proxy.login().isPresent()
-                        ? "Proxy Authentication Required: the proxy %s refuses the user and password in its address"
-                                .formatted(proxy)
-                        : "Proxy Authentication Required: write the proxy's address as http://USER:PASSWORD@" + proxy);
+                        ? PullText.PROXY_REFUSES_LOGIN.format(proxy)
+                        : PullText.PROXY_NEEDS_LOGIN.format(proxy));
     }
 
     /// Returns the cached HTTP client for the proxy and trust settings, and rebuilds the client if a certificate
@@ -301,8 +299,8 @@ public final class WebClient implements AutoCloseable {
     /// `http://`.
     private HttpClient build(ClientKey route, SSLContext context) throws IOException {
         if (route.proxy().isPresent() && !route.proxy().get().scheme().equals("http")) {
-            throw new SettingsException("Panal cannot use the proxy %s by %s: name one that begins with http://"
-                    .formatted(route.proxy().get(), route.proxy().get().scheme()));
+            throw new SettingsException(PullText.UNUSABLE_PROXY.format(
+                    route.proxy().get(), route.proxy().get().scheme()));
         }
         return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)

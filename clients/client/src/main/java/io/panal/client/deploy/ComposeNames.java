@@ -1,5 +1,6 @@
 package io.panal.client.deploy;
 
+import io.panal.api.reason.DifferenceText;
 import io.panal.api.text.Durations;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
@@ -127,10 +128,10 @@ final class ComposeNames {
         if (path.endsWith("EndpointSpec.Ports")) {
             String published = members.publishedPort() == 0 ? "" : members.publishedPort() + ":";
             String protocol = members.protocol().isEmpty() ? "tcp" : members.protocol();
-            String mode = members.publishMode().equals("host") ? " on the task's node" : "";
             String address = Text.formatPortAddress(members);
             String on = address.equals("*") ? "" : address + (published.isEmpty() ? "::" : ":");
-            return on + published + members.targetPort() + "/" + protocol + mode;
+            String port = on + published + members.targetPort() + "/" + protocol;
+            return members.publishMode().equals("host") ? DifferenceText.PORT_ON_TASKS_NODE.format(port) : port;
         }
         String source = formatReference(path, members);
         return source.isEmpty() ? Json.plain(members.map()) : source;
@@ -141,7 +142,8 @@ final class ComposeNames {
     private static String formatReference(String path, PortView members) {
         for (ObjectKind kind : ObjectKind.FILES) {
             if (path.endsWith(kind.referencesField())) {
-                return members.text(kind.nameField()) + " as " + new ContainerSpecView.Reference(members).fileName();
+                return DifferenceText.FILE_MOUNTED_AS.format(
+                        members.text(kind.nameField()), new ContainerSpecView.Reference(members).fileName());
             }
         }
         if (path.endsWith("TaskTemplate.Networks")) {

@@ -1,5 +1,6 @@
 package io.panal.client.deploy;
 
+import io.panal.api.reason.PreflightText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
@@ -52,10 +53,10 @@ public record DataGuard(EngineClient engine, List<String> accepted) {
         List<String> describe() {
             List<String> lines = new ArrayList<>(refusals);
             if (!names.isEmpty()) {
-                lines.add(names.stream()
+                lines.add(PreflightText.TO_LEAVE_DATA.format(names.stream()
                         .map(name -> name.matches("[\\w./:-]+") ? name : "'" + name + "'")
                         .map(name -> "--" + OPTION + " " + name)
-                        .collect(Collectors.joining(" ", "If you mean to leave the data behind, add ", "")));
+                        .collect(Collectors.joining(" "))));
             }
             return lines;
         }
@@ -63,7 +64,8 @@ public record DataGuard(EngineClient engine, List<String> accepted) {
         /// Fails if an objection stands.
         public void require() throws CommandFailure {
             if (!refusals.isEmpty()) {
-                throw CommandFailure.because(String.join("\n", describe()) + "\nNothing was changed.");
+                throw CommandFailure.because(
+                        String.join("\n", describe()) + "\n" + PreflightText.NOTHING_WAS_CHANGED.format());
             }
         }
     }
@@ -121,11 +123,11 @@ public record DataGuard(EngineClient engine, List<String> accepted) {
         return new Verdict(
                 standing.stream()
                         .limit(LISTED_MAX)
-                        .map(objection -> "%s\n  To keep the data %s, %s"
-                                .formatted(
-                                        objection.cause(),
-                                        objection.names().isEmpty() ? "whole" : "in use",
-                                        objection.remedy()))
+                        .map(objection -> objection.cause() + "\n  "
+                                + (objection.names().isEmpty()
+                                                ? PreflightText.TO_KEEP_DATA_WHOLE
+                                                : PreflightText.TO_KEEP_DATA_IN_USE)
+                                        .format(objection.remedy()))
                         .toList(),
                 standing.stream()
                         .flatMap(objection -> objection.names().stream().limit(1))
@@ -133,7 +135,7 @@ public record DataGuard(EngineClient engine, List<String> accepted) {
                         .toList(),
                 byStanding.getOrDefault(false, List.of()).stream()
                         .limit(LISTED_MAX)
-                        .map(objection -> "Warning: " + objection.cause())
+                        .map(objection -> PreflightText.WARNING_LINE.format(objection.cause()))
                         .toList());
     }
 

@@ -2,6 +2,7 @@ package io.panal.client.deploy;
 
 import io.panal.api.codec.PackedFiles;
 import io.panal.api.model.Settings;
+import io.panal.api.reason.DifferenceText;
 import io.panal.api.text.ImageNames;
 import io.panal.api.text.StackImageNames;
 import io.panal.client.json.Json;
@@ -33,7 +34,6 @@ final class Differences {
             Pattern.compile("environment|command|entrypoint|healthcheck\\.Test|logging\\.Options\\..*");
 
     private static final Pattern LABEL = Pattern.compile("(?:deploy\\.)?labels\\.(.*)");
-    private static final String HIDDEN = "(hidden)";
 
     /// The diff output so far, each line starting with `-` or `+`.
     private final List<String> lines = new ArrayList<>();
@@ -111,7 +111,7 @@ final class Differences {
         int count = path.endsWith("EndpointSpec.Ports") ? Math.min(elements.size(), DIFF_LINES_MAX) : elements.size();
         elements.subList(0, count).forEach(one -> add(sign, path, asJson ? Json.plain(one) : one));
         if (count < elements.size()) {
-            lines.add("%s ports: and %d more".formatted(sign, elements.size() - count));
+            lines.add(sign + " " + DifferenceText.FURTHER_PORTS.format(elements.size() - count));
         }
     }
 
@@ -139,7 +139,7 @@ final class Differences {
             return text;
         }
         boolean isVariable = key.equals("environment") && value instanceof String;
-        return (isVariable ? text.substring(0, text.indexOf('=') + 1) : "") + HIDDEN;
+        return DifferenceText.HIDDEN_VALUE.format(isVariable ? text.substring(0, text.indexOf('=') + 1) : "");
     }
 
     private static boolean mayHavePassword(String key, String text) {
@@ -157,17 +157,17 @@ final class Differences {
             return truncate(ofFiles(entries(previous), entries(desired)));
         }
         if (redaction.equals(Redaction.VARIABLES) || redaction.equals(Redaction.TEXTS)) {
-            return List.of("~ content: " + HIDDEN);
+            return List.of(DifferenceText.HIDDEN_VALUE.format("~ content: "));
         }
         String old = new String(previous, StandardCharsets.UTF_8);
         String fresh = new String(desired, StandardCharsets.UTF_8);
         if ((old + fresh).indexOf(0) >= 0) {
-            return List.of("~ binary content");
+            return List.of("~ " + DifferenceText.BINARY_CONTENT.format());
         }
         return truncate(ofTexts(old, fresh).stream()
                 .map(line -> redaction instanceof Redaction.Untyped untyped
                                 && (line.startsWith("-") || !untyped.isTyped(line))
-                        ? line.substring(0, 2) + HIDDEN
+                        ? DifferenceText.HIDDEN_VALUE.format(line.substring(0, 2))
                         : line)
                 .toList());
     }
@@ -222,7 +222,7 @@ final class Differences {
             return lines;
         }
         List<String> cut = new ArrayList<>(lines.subList(0, DIFF_LINES_MAX));
-        cut.add("  and " + (lines.size() - DIFF_LINES_MAX) + " more lines");
+        cut.add("  " + DifferenceText.FURTHER_LINES.format(lines.size() - DIFF_LINES_MAX));
         return cut;
     }
 }

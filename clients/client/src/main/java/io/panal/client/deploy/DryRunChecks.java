@@ -1,6 +1,7 @@
 package io.panal.client.deploy;
 
 import io.panal.api.model.ReleaseSource;
+import io.panal.api.reason.PreflightText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
@@ -38,8 +39,8 @@ record DryRunChecks(EngineClient engine, TargetStack target) {
             if (!UNCHECKED_STATUSES.contains(refused.status())) {
                 throw refused;
             }
-            warnings.add("Warning: the manager has not checked these changes, and may refuse them: "
-                    + (refused.isNotFound() ? "only Panal has that check" : refused.reason()));
+            warnings.add(PreflightText.WARNING_LINE.format(PreflightText.NOT_CHECKED_BY_MANAGER.format(
+                    refused.isNotFound() ? PreflightText.ONLY_PANAL_CHECKS.format() : refused.reason())));
         }
         return new StackChanges(planned.present(), planned.changes(), refusals, warnings, planned.volumes());
     }
@@ -116,7 +117,7 @@ record DryRunChecks(EngineClient engine, TargetStack target) {
                 .filter(network -> network.scope().equals("local"))
                 .map(network -> "network " + network.name())
                 .filter(subjects::contains)
-                .map(subject -> subject + " already exists on the manager's host: remove it first, or use another name")
+                .map(subject -> PreflightText.EXISTS_ON_MANAGERS_HOST.format(subject))
                 .toList();
     }
 

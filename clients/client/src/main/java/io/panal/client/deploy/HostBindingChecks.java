@@ -1,6 +1,7 @@
 package io.panal.client.deploy;
 
 import io.panal.api.model.Node;
+import io.panal.api.reason.PreflightText;
 import io.panal.api.volume.SystemPaths;
 import io.panal.client.engine.ParallelRequests;
 import io.panal.client.view.ServiceSpecView;
@@ -39,8 +40,8 @@ record HostBindingChecks(List<String> warnings, List<String> refusals) {
         for (Node node : requests.runAll(List.of(nodes)).getFirst()) {
             added.removeIf(constraint -> constraint.endsWith("=" + node.id().value()));
         }
-        added.forEach(constraint -> refusals.add("%s: %s names no node of this swarm: to keep its place, write %s"
-                .formatted(update.subject(), constraint, String.join(", ", previous))));
+        added.forEach(constraint -> refusals.add(update.subject() + ": "
+                + PreflightText.CONSTRAINT_NAMES_NO_NODE.format(constraint, String.join(", ", previous))));
     }
 
     /// Warns if an update removes a hostname constraint from a service that reads files of that host. [DataGuard]
@@ -52,8 +53,8 @@ record HostBindingChecks(List<String> warnings, List<String> refusals) {
         dropped.removeAll(desired);
         List<String> paths = readOnlyBindSources(update.desired());
         if (!dropped.isEmpty() && !paths.isEmpty() && previous.containsAll(desired)) {
-            warnings.add("Warning: %s loses the constraint %s: on another node, %s has other files"
-                    .formatted(update.subject(), String.join(", ", dropped), paths.getFirst()));
+            warnings.add(PreflightText.LOSES_CONSTRAINT.format(
+                    update.subject(), String.join(", ", dropped), paths.getFirst()));
         }
     }
 

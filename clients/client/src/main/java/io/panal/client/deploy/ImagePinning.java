@@ -1,5 +1,6 @@
 package io.panal.client.deploy;
 
+import io.panal.api.reason.PreflightText;
 import io.panal.api.text.ImageNames;
 import io.panal.api.text.StackImageNames;
 import io.panal.client.engine.ParallelRequests;
@@ -146,9 +147,7 @@ public record ImagePinning(
                 keepRunningImage(spec, currentServices.getOrDefault(spec.name(), ServiceView.none()));
                 String kept = spec.image();
                 if (imagesToResolve.contains(image) && kept.startsWith(image + "@")) {
-                    warnings.add(
-                            "Warning: %s keeps its image, because the registry has not said what %s is now: check the login"
-                                    .formatted(spec.name(), image));
+                    warnings.add(PreflightText.KEEPS_IMAGE_WITHOUT_LOGIN.format(spec.name(), image));
                 }
             } else if (imagesToResolve.contains(image) && !unresolved.contains(image)) {
                 unresolved.add(image);

@@ -3,6 +3,7 @@ package io.panal.client.deploy;
 import io.panal.api.codec.Codec;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.SpecLimits;
+import io.panal.api.reason.PreflightText;
 import io.panal.client.json.Json;
 import io.panal.client.view.ServiceSpecView;
 import io.panal.client.view.ServiceView;
@@ -26,8 +27,10 @@ final class LargeServices {
     static List<String> check(CurrentStack present, List<DeploymentStep> services) {
         return services.stream()
                 .filter(LargeServices::isLarge)
-                .flatMap(step ->
-                        findExcess(step, present).map(reason -> step.subject() + " is too large: " + reason).stream())
+                .flatMap(
+                        step -> findExcess(step, present)
+                                .map(reason -> PreflightText.OBJECT_TOO_LARGE.format(step.subject(), reason))
+                                .stream())
                 .toList();
     }
 

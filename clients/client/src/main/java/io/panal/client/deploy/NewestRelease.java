@@ -2,6 +2,7 @@ package io.panal.client.deploy;
 
 import io.panal.api.model.ReleaseSource;
 import io.panal.api.model.StackRecord;
+import io.panal.api.reason.DeploymentText;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.view.ReleaseView;
@@ -52,7 +53,7 @@ public record NewestRelease(String stack, ReleaseView release, long rollbackTarg
     Optional<String> describeRollback() {
         return rollbackTarget == 0 || isAtRollbackTarget || hasVerdict(StackRecord.Verdict.SUCCEEDED)
                 ? Optional.empty()
-                : Optional.of("To return to release %d, run: panal stack rollback %s".formatted(rollbackTarget, stack));
+                : Optional.of(DeploymentText.TO_RETURN_TO_RELEASE.format(rollbackTarget, stack));
     }
 
     /// Returns a warning if the history lacks the message of a deployment, or names another commit.

@@ -4,6 +4,7 @@ import io.panal.api.model.Cluster.ClusterSpec;
 import io.panal.api.model.Label;
 import io.panal.api.model.PortConfig;
 import io.panal.api.model.Settings;
+import io.panal.api.reason.PreflightText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.ParallelRequests;
@@ -89,10 +90,8 @@ final class PreflightChecks {
             if (previous.isPresent()
                     && mount.type().equals("bind")
                     && pin.data().equals(Optional.of(mount.target()))) {
-                refusals.add(("%s: service %s has its data in %s on another node (%s): deploy on that node, with"
-                                + " constraints that allow it; or remove"
-                                + " the service with `panal service rm %2$s`, copy the data here, and deploy again")
-                        .formatted(pin.place(), pin.service(), mount.source(), previous.get()));
+                refusals.add(PreflightText.DATA_ON_OTHER_NODE.format(
+                        pin.place(), pin.service(), mount.source(), previous.get()));
             }
         }
     }
@@ -120,11 +119,11 @@ final class PreflightChecks {
             rights.removeAll(allowed);
             all.addAll(rights);
             if (!rights.isEmpty()) {
-                refusals.add(service + ": this swarm does not allow services to use " + String.join(", ", rights));
+                refusals.add(service + ": " + PreflightText.HOST_RIGHTS_NOT_ALLOWED.format(String.join(", ", rights)));
             }
         });
         if (!refusals.isEmpty()) {
-            refusals.add("To allow it, type: panal swarm update --allow " + String.join(",", all));
+            refusals.add(PreflightText.TO_ALLOW_HOST_RIGHTS.format(String.join(",", all)));
         }
         return refusals;
     }
@@ -217,8 +216,7 @@ final class PreflightChecks {
                             .anyMatch(port::conflictsAcrossServices))
                     .limit(LISTED_PORTS_MAX)
                     .forEach(port -> refusals.add(
-                            "%s: port %d is already in use by service %s; publish another port, or remove it there"
-                                    .formatted(subject, port.publishedPort(), name))));
+                            subject + ": " + PreflightText.PORT_OF_OTHER_SERVICE.format(port.publishedPort(), name))));
         }
         return refusals;
     }
@@ -240,8 +238,8 @@ final class PreflightChecks {
         for (NetworkView network : NetworkView.listOf(target.of(ObjectKind.NETWORK))) {
             Optional<NetworkView> existing = present.network(network.name());
             if (existing.isPresent() && !existing.get().labels().equals(network.labels())) {
-                remarks.add("network %s keeps its labels %s: a network cannot be changed"
-                        .formatted(network.name(), existing.get().labels()));
+                remarks.add(PreflightText.NETWORK_KEEPS_LABELS.format(
+                        network.name(), existing.get().labels()));
             }
         }
         for (ServiceSpecView spec : ServiceSpecView.listOf(target.services())) {
@@ -251,9 +249,7 @@ final class PreflightChecks {
                     && spec.labels().containsKey(Label.SCALE_MAX.key())
                     && existing.hasSpec()
                     && !existing.isStopped()) {
-                remarks.add(
-                        "service %1$s scales by load, so `replicas: 0` does not stop it: `panal service scale %1$s=0` does"
-                                .formatted(spec.name()));
+                remarks.add(PreflightText.ZERO_REPLICAS_DO_NOT_STOP.format(spec.name()));
             }
         }
         return remarks;
@@ -275,8 +271,7 @@ final class PreflightChecks {
             case SECRET -> "secret create " + other.name() + " FILE";
             case CONFIG -> "config create " + other.name() + " FILE";
         };
-        return "external %s %s does not exist; create it with `panal %s`"
-                .formatted(other.kind().word(), other.name(), create);
+        return PreflightText.EXTERNAL_MISSING.format(other.kind().word() + " " + other.name(), create);
     }
 
     /// Adds an error to `refusals` if a secret or config is too large or empty.
@@ -284,10 +279,10 @@ final class PreflightChecks {
         int bytes = Base64.getDecoder().decode(file.data()).length;
         boolean hasDriver = file.hasDriverName();
         if (bytes >= kind.limitBytes()) {
-            refusals.add("%s %s has %d bytes; the limit is %d"
-                    .formatted(kind.word(), file.name(), bytes, kind.limitBytes()));
+            refusals.add(PreflightText.FILE_OBJECT_OVER_LIMIT.format(
+                    kind.word() + " " + file.name(), bytes, kind.limitBytes()));
         } else if (bytes == 0 && !hasDriver) {
-            refusals.add("%s %s is empty; a swarm does not store empty ones".formatted(kind.word(), file.name()));
+            refusals.add(PreflightText.FILE_OBJECT_EMPTY.format(kind.word() + " " + file.name()));
         }
     }
 
@@ -304,9 +299,8 @@ final class PreflightChecks {
         compare("Driver", driver(desired), driver(existing), differences);
         compare("Options", options(desired).toString(), options(existing).toString(), differences);
         desired.subnets().forEach(subnet -> compareSubnet(subnet, existing, differences));
-        differences.forEach((member, words) -> refusals.add(
-                "network %s cannot be changed: its %s is %s; use another name, or remove the stack first with `panal stack rm`"
-                        .formatted(desired.name(), member, words)));
+        differences.forEach((member, words) ->
+                refusals.add(PreflightText.NETWORK_CANNOT_CHANGE.format(desired.name(), member, words)));
     }
 
     /// Records the first IPAM field that differs from the existing network. Fields that the file omits are chosen
@@ -338,7 +332,7 @@ final class PreflightChecks {
     /// Records a message under the network field `member` if the desired and actual values differ.
     private static void compare(String member, String desired, String actual, Map<String, String> differences) {
         if (!desired.equals(actual)) {
-            differences.put(member, actual + ", and the file says " + desired);
+            differences.put(member, PreflightText.FILE_SAYS_OTHERWISE.format(actual, desired));
         }
     }
 
@@ -347,8 +341,7 @@ final class PreflightChecks {
         String desired = modeOf(spec);
         String currentMode = modeOf(service.spec());
         if (!desired.equals(currentMode)) {
-            refusals.add("service %1$s cannot change from %2$s to %3$s; remove it first with `panal service rm %1$s`"
-                    .formatted(spec.name(), currentMode, desired));
+            refusals.add(PreflightText.MODE_CANNOT_CHANGE.format(spec.name(), currentMode, desired));
         }
     }
 

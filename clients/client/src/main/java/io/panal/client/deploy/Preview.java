@@ -3,6 +3,7 @@ package io.panal.client.deploy;
 import io.panal.api.model.Label;
 import io.panal.api.model.ServiceExtensions;
 import io.panal.api.model.Settings;
+import io.panal.api.reason.DifferenceText;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.Redaction;
 import io.panal.client.view.PortView;
@@ -56,9 +57,9 @@ final class Preview {
         switch (step) {
             case DeploymentStep.CreateObject(ObjectKind kind, JsonObject body, JsonObject previous)
             when !previous.map().isEmpty() -> {
-                appendLine("~ " + step.subject() + ": a new version of "
-                        + copiedPath(new SecretView.Spec(body))
-                                .orElse(FileVersions.baseName(new SecretView(previous))));
+                appendLine("~ " + step.subject() + ": "
+                        + DifferenceText.NEW_VERSION_OF.format(copiedPath(new SecretView.Spec(body))
+                                .orElse(FileVersions.baseName(new SecretView(previous)))));
                 appendDetails(
                         kind == ObjectKind.CONFIG && !redaction.equals(Redaction.TEXTS)
                                 ? Differences.ofContents(
@@ -70,9 +71,10 @@ final class Preview {
             case DeploymentStep.CreateObject make ->
                 appendLine("+ " + step.subject()
                         + copiedPath(new SecretView.Spec(make.body()))
-                                .map(path -> ": a copy of " + path)
+                                .map(path -> ": " + DifferenceText.COPY_OF_PATH.format(path))
                                 .orElse(""));
-            case DeploymentStep.Relabel _ -> appendLine("~ " + step.subject() + ": other labels");
+            case DeploymentStep.Relabel _ ->
+                appendLine("~ " + step.subject() + ": " + DifferenceText.OTHER_LABELS.format());
             case DeploymentStep.Create(ServiceSpecView spec) -> {
                 appendLine("+ " + step.subject());
                 appendDetails(
@@ -98,18 +100,20 @@ final class Preview {
     /// Returns a phrase that says whether a service update replaces the running tasks.
     private static String describeTaskImpact(DeploymentStep.Update update) {
         if (update.service().hasJobStatus()) {
-            return extensions(update.desired()).schedule().isPresent() ? "from its next run on" : "it runs again";
+            return extensions(update.desired()).schedule().isPresent()
+                    ? DifferenceText.FROM_NEXT_RUN.format()
+                    : DifferenceText.RUNS_AGAIN.format();
         }
         if (replacesTasks(update)) {
-            return "its tasks are replaced";
+            return DifferenceText.TASKS_ARE_REPLACED.format();
         }
         return update.previous()
                         .taskTemplate()
                         .placement()
                         .constraints()
                         .containsAll(update.desired().taskTemplate().placement().constraints())
-                ? "its tasks keep running"
-                : "its tasks are replaced on nodes that no longer fit";
+                ? DifferenceText.TASKS_KEEP_RUNNING.format()
+                : DifferenceText.UNFIT_TASKS_ARE_REPLACED.format();
     }
 
     /// Parses the Panal-specific settings in a service spec's labels.

@@ -84,8 +84,8 @@ public record Promotion(ClientSession session, String source, ReleaseView tested
                                 : new ChosenImage(image, List.of(), receiver.isBuilt() ? source : ""));
             } else if (image != null) {
                 session.err()
-                        .println("%s runs %s, as its files say; %s has %s"
-                                .formatted(receiver.name(), receiver.written(), twin, ImageNames.withoutDigest(image)));
+                        .println(EnvironmentText.PROMOTION_KEEPS_IMAGE.format(
+                                receiver.name(), receiver.written(), twin, ImageNames.withoutDigest(image)));
             }
         }
         return images;

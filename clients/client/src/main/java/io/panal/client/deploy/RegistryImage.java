@@ -1,5 +1,6 @@
 package io.panal.client.deploy;
 
+import io.panal.api.reason.PreflightText;
 import io.panal.api.request.Operation;
 import io.panal.api.text.ImageNames;
 import io.panal.client.engine.EngineClient;
@@ -68,14 +69,11 @@ public record RegistryImage(String digest, List<JsonObject> platforms, Optional<
     static String unresolvedWarning(List<String> images) {
         return images.size() == 1
                 ? unresolvedWarning(images.getFirst())
-                : "images %s could not be accessed on a registry to record their digests, so nodes may run different versions"
-                        .formatted(String.join(", ", images));
+                : PreflightText.DIGESTS_NOT_RECORDED.format(String.join(", ", images));
     }
 
     /// Returns docker's warning that an image's digest could not be resolved, so nodes may run different versions.
     public static String unresolvedWarning(String image) {
-        return "image " + image + " could not be accessed on a registry to record\nits digest. Each node will access "
-                + image + " independently,\npossibly leading to different nodes running different\n"
-                + "versions of the image.\n";
+        return PreflightText.DIGEST_NOT_RECORDED.format(image) + "\n";
     }
 }

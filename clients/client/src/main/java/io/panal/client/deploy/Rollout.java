@@ -4,6 +4,8 @@ import io.panal.api.model.RouteClaim;
 import io.panal.api.model.Service.UpdateState;
 import io.panal.api.model.Settings;
 import io.panal.api.model.StackRecord;
+import io.panal.api.reason.DeploymentText;
+import io.panal.api.reason.PreflightText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
@@ -157,10 +159,17 @@ public final class Rollout {
                 return false;
             }
             List<String> problems = problems(snapshot);
-            String services = formatCount(snapshot.services().size(), "service");
+            String services = snapshot.services().size() == 1
+                    ? DeploymentText.ONE_SERVICE.format()
+                    : DeploymentText.SERVICE_COUNT.format(snapshot.services().size());
             display.printMessage(
                     "",
-                    "Stack %s runs: %s, %s.".formatted(stack, services, formatCount(snapshot.runningTasks(), "task")));
+                    DeploymentText.STACK_RUNS.format(
+                            stack,
+                            services,
+                            snapshot.runningTasks() == 1
+                                    ? DeploymentText.ONE_TASK.format()
+                                    : DeploymentText.SEVERAL_TASKS.format(snapshot.runningTasks())));
             problems.forEach(session.err()::println);
             return true;
         }
@@ -180,7 +189,7 @@ public final class Rollout {
         for (ServiceView service : returning) {
             String name = service.name();
             if (rollbackReasons.putIfAbsent(name, service.updateMessage()) == null) {
-                display.printMessage("", "The update of %s has failed. Waiting for its rollback.".formatted(name));
+                display.printMessage("", DeploymentText.AWAITING_ROLLBACK.format(name));
             }
         }
         return !returning.isEmpty();
@@ -207,7 +216,7 @@ public final class Rollout {
         }
         if (!newest.hasSymptom()) {
             if (newest.hasVerdict(StackRecord.Verdict.SUCCEEDED) && !cause.isEmpty() && !changed.isEmpty()) {
-                session.err().println("Warning: " + cause);
+                session.err().println(PreflightText.WARNING_LINE.format(cause));
             }
             verdictDeadline = verdictDeadline.or(() -> Optional.of(now.plus(VERDICT_TIMEOUT)));
             return !newest.isStarting()
@@ -221,12 +230,8 @@ public final class Rollout {
             return false;
         }
         List<String> lines = new ArrayList<>();
-        lines.add("release %d of stack %s %s: %s"
-                .formatted(
-                        newest.release().releaseNumber(),
-                        stack,
-                        hasFailed ? "has failed" : "does not work yet",
-                        cause));
+        lines.add((hasFailed ? DeploymentText.RELEASE_HAS_FAILED : DeploymentText.RELEASE_DOES_NOT_WORK_YET)
+                .format(newest.release().releaseNumber(), stack, cause));
         lines.addAll(fetchOutput(blamed, snapshot));
         newest.describeRollback().ifPresent(lines::add);
         throw CommandFailure.because(String.join("\n", lines));
@@ -255,8 +260,7 @@ public final class Rollout {
         for (String name : changed) {
             ServiceView service = services.get(name);
             if (service == null) {
-                throw CommandFailure.because(
-                        "another client removed service %s during this deployment".formatted(name));
+                throw CommandFailure.because(DeploymentText.REMOVED_BY_OTHER_CLIENT.format(name));
             }
             JsonObject now = CanonicalSpec.of(service.spec(), Map.of());
             JsonObject first = deployed.computeIfAbsent(name, _ -> now);
@@ -276,10 +280,6 @@ public final class Rollout {
 
     private static boolean isUpdating(ServiceView service) {
         return service.hasUpdateState(UpdateState.UPDATING);
-    }
-
-    private static String formatCount(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
     }
 
     private StackProgress fetchProgress() throws IOException {
@@ -306,7 +306,9 @@ public final class Rollout {
             ProgressState standing =
                     addFailure(service, conditions.findProgress(service, tasks.getOrDefault(service.id(), List.of())));
             boolean isNowhere = standing.isDone() && standing.hasNoEligibleNode(service) && hasProblem(service);
-            standings.put(service.name(), isNowhere ? standing.withFailure("it runs on no node") : standing);
+            standings.put(
+                    service.name(),
+                    isNowhere ? standing.withFailure(DeploymentText.RUNS_ON_NO_NODE.format()) : standing);
         }
         return new StackProgress(services, standings);
     }
@@ -328,7 +330,7 @@ public final class Rollout {
             return state.withFailure(describeRollback(service));
         }
         if (isUnattended && state.keepsFailing() && state.failure().isEmpty() && !state.isDone()) {
-            return state.withFailure("its tasks fail again and again; the swarm goes on trying");
+            return state.withFailure(DeploymentText.TASKS_KEEP_FAILING.format());
         }
         return state.isDone() && service.hasUpdateState(UpdateState.PAUSED)
                 ? state.withFailure(service.updateMessage())
@@ -339,9 +341,10 @@ public final class Rollout {
     private String describeRollback(ServiceView service) {
         String message = service.updateMessage();
         if (isRestored(service)) {
-            return rollbackReasons.getOrDefault(service.name(), "update rolled back");
+            return rollbackReasons.getOrDefault(service.name(), DeploymentText.ROLLED_BACK_WITHOUT_REASON.format());
         }
-        return (isRollingBack(service) ? "its rollback continues: " : "could not be rolled back: ") + message;
+        return (isRollingBack(service) ? DeploymentText.ROLLBACK_CONTINUES : DeploymentText.NOT_ROLLED_BACK)
+                .format(message);
     }
 
     /// Returns whether all tasks of a service run, and for a changed service, have run for the whole monitoring
@@ -376,10 +379,8 @@ public final class Rollout {
                 .map(snapshot.progress()::get)
                 .allMatch(state -> state != null && state.running() >= state.desired());
         return restored.isEmpty() || !allRun
-                ? "stack %s does not run completely: %d of %d tasks run"
-                        .formatted(stack, snapshot.runningTasks(), snapshot.desiredTasks())
-                : "the deployment of stack %s has failed; the previous version of %s runs again"
-                        .formatted(stack, String.join(", ", restored));
+                ? DeploymentText.STACK_RUNS_PARTLY.format(stack, snapshot.runningTasks(), snapshot.desiredTasks())
+                : DeploymentText.PREVIOUS_VERSION_RUNS.format(stack, String.join(", ", restored));
     }
 
     /// Builds the error message that explains, service by service, why the stack does not run completely.
@@ -395,7 +396,7 @@ public final class Rollout {
                     reasons.explainRollback(service).ifPresent(lines::add);
                 }
             } else if (!isStable(service, entry.getValue())) {
-                lines.add(entry.getKey() + ": its tasks run, but their monitoring period has not ended");
+                lines.add(entry.getKey() + ": " + DeploymentText.STILL_MONITORED.format());
             }
         }
         List<String> failed = snapshot.progress().entrySet().stream()

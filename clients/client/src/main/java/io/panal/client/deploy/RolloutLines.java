@@ -1,5 +1,6 @@
 package io.panal.client.deploy;
 
+import io.panal.api.reason.DeploymentText;
 import io.panal.client.progress.MissingTaskReasons;
 import io.panal.client.progress.ProgressDisplay;
 import io.panal.client.progress.ProgressState;
@@ -39,7 +40,8 @@ final class RolloutLines {
                 .forEach(
                         (name, state) -> show(name, state, snapshot.services().getOrDefault(name, ServiceView.none())));
         if (snapshot.services().size() > PROGRESS_LINES_MAX) {
-            showIfChanged(stack, snapshot.runningTasks() + " of " + snapshot.desiredTasks() + " tasks run", true);
+            showIfChanged(
+                    stack, DeploymentText.TASKS_RUN.format(snapshot.runningTasks(), snapshot.desiredTasks()), true);
         }
     }
 
@@ -59,7 +61,7 @@ final class RolloutLines {
                 .or(() -> service.waits().stream().findFirst())
                 .map(text -> ": " + truncateForTerminal(text.replace('\n', ' ')))
                 .orElse("");
-        String text = ProgressState.formatTaskCount(state.running(), state.desired(), service) + " run" + error;
+        String text = ProgressState.describeRunningTasks(state.running(), state.desired(), service) + error;
         // Without a terminal every change is a new line, so print only results and errors.
         boolean matters = session.isTerminal() || state.isDone() || !error.isEmpty();
         showIfChanged(

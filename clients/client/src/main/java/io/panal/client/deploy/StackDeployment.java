@@ -2,6 +2,8 @@ package io.panal.client.deploy;
 
 import io.panal.api.model.ReleaseSource;
 import io.panal.api.model.StackRecord;
+import io.panal.api.reason.DeploymentText;
+import io.panal.api.reason.ReasonKind;
 import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
@@ -172,7 +174,7 @@ public final class StackDeployment {
             now = computeValidChanges();
             refuseToOverwrite(first.present(), now);
         }
-        throw CommandFailure.because("stack %s could not be finished: %s".formatted(target.stack(), lastError));
+        throw CommandFailure.because(DeploymentText.STACK_NOT_FINISHED.format(target.stack(), lastError));
     }
 
     /// Returns updates without a change for services that match the file, although their last release has failed.
@@ -318,7 +320,7 @@ public final class StackDeployment {
         if (holderOutcomes.isEmpty() || !isCircle) {
             return false;
         }
-        holders.forEach(holder -> session.out().println("Exchanging the routes of " + holder.subject()));
+        holders.forEach(holder -> session.out().println(DeploymentText.EXCHANGING_ROUTES.format(holder.subject())));
         ParallelRequests.EngineCall<List<DeploymentStep.Update>> exchange = engine ->
                 RouteExchange.exchange(holders, engine, new StepOutcome.RequestContext("", id, target, "", source));
         requests.runAll(List.of(exchange)).getFirst().forEach(services::replace);
@@ -357,23 +359,23 @@ public final class StackDeployment {
     /// Records the created object's ID or the changed service, and prints the step with the daemon's warnings.
     private void onStepSucceeded(StepOutcome outcome) {
         DeploymentStep step = outcome.step();
-        String verb = switch (step) {
+        ReasonKind line = switch (step) {
             case DeploymentStep.CreateObject make -> {
                 createdIds.put(step.subject(), make.kind().idOf(outcome.response()));
-                yield "Creating ";
+                yield DeploymentText.CREATING_OBJECT;
             }
             case DeploymentStep.Create(ServiceSpecView spec) -> {
                 changedServices.add(spec.name());
-                yield "Creating ";
+                yield DeploymentText.CREATING_OBJECT;
             }
             case DeploymentStep.Update update -> {
                 changedServices.add(update.spec().name());
-                yield "Updating ";
+                yield DeploymentText.UPDATING_OBJECT;
             }
-            case DeploymentStep.Relabel _ -> "Updating ";
-            case DeploymentStep.RemoveService _, DeploymentStep.RemoveObject _ -> "Removing ";
+            case DeploymentStep.Relabel _ -> DeploymentText.UPDATING_OBJECT;
+            case DeploymentStep.RemoveService _, DeploymentStep.RemoveObject _ -> DeploymentText.REMOVING_OBJECT;
         };
-        session.out().println(verb + step.subject());
+        session.out().println(line.format(step.subject()));
         warn(outcome.warnings());
     }
 
@@ -417,7 +419,7 @@ public final class StackDeployment {
     private boolean removeUnused(List<DeploymentStep> unused) throws IOException {
         List<StepOutcome> outcomes = executeInParallel(unused);
         for (DeploymentStep step : rejectedSteps(outcomes)) {
-            session.out().println("Keeping " + step.subject() + ", which is still in use");
+            session.out().println(DeploymentText.KEEPING_USED_OBJECT.format(step.subject()));
         }
         return outcomes.stream()
                 .noneMatch(outcome -> outcome.failureKind()
@@ -446,11 +448,10 @@ public final class StackDeployment {
     /// Returns the error that another client has changed a service, with the diff between two normalized specs.
     static CommandFailure concurrentChangeError(
             ServiceView service, JsonObject previous, JsonObject now, ClientSession session) {
-        return CommandFailure.because(
-                "another client changed service %s at %s during this deployment:\n%s\nDeploy again to apply the compose file."
-                        .formatted(
-                                service.name(),
-                                service.updatedAt(),
-                                String.join("\n", Differences.ofServices(previous, now, session.redaction()))));
+        return CommandFailure.because(String.join(
+                "\n",
+                DeploymentText.CHANGED_BY_OTHER_CLIENT.format(service.name(), service.updatedAt()),
+                String.join("\n", Differences.ofServices(previous, now, session.redaction())),
+                DeploymentText.DEPLOY_AGAIN_TO_APPLY.format()));
     }
 }

@@ -2,6 +2,8 @@ package io.panal.client.deploy;
 
 import io.panal.api.model.Label;
 import io.panal.api.model.ReleaseSource;
+import io.panal.api.reason.DeploymentText;
+import io.panal.api.reason.EnvironmentText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
@@ -67,8 +69,8 @@ public record StackPatch(ClientSession session, String stack, ReleaseSource sour
                 return changed;
             } catch (IOException failure) {
                 if (attempt == ATTEMPTS_MAX || FailureKind.of(failure) == FailureKind.REFUSED) {
-                    throw CommandFailure.because("not all services have the change: %s\nRepeat it, or deploy the stack."
-                            .formatted(failure.getMessage()));
+                    throw CommandFailure.because(EnvironmentText.PATCH_INCOMPLETE.format(failure.getMessage()) + "\n"
+                            + EnvironmentText.REPEAT_PATCH.format());
                 }
             }
             try {
@@ -91,7 +93,7 @@ public record StackPatch(ClientSession session, String stack, ReleaseSource sour
             change.accept(spec);
             if (!spec.equals(service.spec())) {
                 if (changed.add(service.name())) {
-                    session.out().println("Updating service " + service.name());
+                    session.out().println(DeploymentText.UPDATING_OBJECT.format("service " + service.name()));
                 }
                 session.engine()
                         .post(

@@ -3,6 +3,7 @@ package io.panal.client.deploy;
 import io.panal.api.model.Label;
 import io.panal.api.model.PortConfig;
 import io.panal.api.model.ReleaseSource;
+import io.panal.api.reason.PreflightText;
 import io.panal.api.request.Operation;
 import io.panal.api.request.Operation.Verb;
 import io.panal.api.request.WarningMarks;
@@ -73,7 +74,8 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
                 .filter(warning -> warning.startsWith(WarningMarks.GUARDS_NOT_APPLIED)
                         || includesServiceName(warning)
                         || addresses.stream().anyMatch(warning::contains))
-                .map(warning -> "Warning: " + (includesServiceName(warning) ? "" : step.subject() + ": ") + warning)
+                .map(warning -> PreflightText.WARNING_LINE.format(
+                        (includesServiceName(warning) ? "" : step.subject() + ": ") + warning))
                 .toList();
     }
 

@@ -1,5 +1,7 @@
 package io.panal.client.deploy;
 
+import io.panal.api.reason.PreflightText;
+import io.panal.api.reason.ServiceText;
 import io.panal.api.request.Operation;
 import io.panal.api.text.Sizes;
 import io.panal.client.engine.EngineClient;
@@ -33,8 +35,9 @@ public final class SwarmVolumes {
     /// Returns a sentence with a volume's node and size, such as `volume shop_db is on worker-2 (12MB)`.
     public static String describeLocation(VolumeView volume) {
         long bytes = volume.sizeBytes();
-        return "volume %s is on %s%s"
-                .formatted(volume.name(), volume.hostname(), bytes == 0 ? "" : " (" + Sizes.decimal(bytes) + ")");
+        return bytes == 0
+                ? ServiceText.VOLUME_IS_ON.format(volume.name(), volume.hostname())
+                : PreflightText.VOLUME_OF_SIZE_IS_ON.format(volume.name(), volume.hostname(), Sizes.decimal(bytes));
     }
 
     /// Returns the names of the volumes that a service spec mounts, with template placeholders unexpanded.

@@ -2,6 +2,8 @@ package io.panal.client.deploy;
 
 import io.panal.api.model.Node;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.PlacementText;
+import io.panal.api.reason.PreflightText;
 import io.panal.api.request.Constraint;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.ParallelRequests;
@@ -43,7 +45,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         for (DeploymentStep step : changes.services()) {
             VolumeUse.changedOptionsWarnings(
                             driverOptionsByVolume(previousSpec(step)), driverOptionsByVolume(step.spec()))
-                    .forEach(what -> notes.warn(step, what));
+                    .forEach(what -> notes.warn(step.subject() + " " + what));
         }
         if (steps.isEmpty()) {
             return notes;
@@ -107,24 +109,21 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
     private void checkMount(DeploymentStep step, VolumeUse use, Swarm swarm) {
         VolumeView volume = swarm.volumes().get(use.name());
         if (use.isExclusive() && step.spec().updateConfig().order().equals("start-first")) {
-            warn(step, "is updated stop-first, not start-first: two tasks would write to volume " + use.name());
+            warn(PreflightText.STOP_FIRST_FOR_VOLUME.format(step.subject(), use.name()));
         }
         if (volume == null) {
             boolean isNew = !SwarmVolumes.mountedVolumeNames(previousSpec(step)).contains(use.name())
                     && !use.name().contains(StackPlan.UNKNOWN_ID);
             if (use.isPinned() && isNew && use.labels().containsKey("com.docker.stack.namespace")) {
-                facts.add(
-                        "volume %s is new: it starts empty, unless a node has one of this name".formatted(use.name()));
+                facts.add(PreflightText.VOLUME_IS_NEW.format(use.name()));
             }
         } else if (use.isPinned() || use.mayFollow()) {
             facts.add(SwarmVolumes.describeLocation(volume));
-            findWaitReason(step.spec(), volume, swarm).ifPresent(reason -> warn(step, "will wait: " + reason));
+            findWaitReason(step.spec(), volume, swarm)
+                    .ifPresent(reason -> warn(PreflightText.WILL_WAIT.format(step.subject(), reason)));
         } else if (VolumeUse.allowsPinning(use.labels())
                 || volume.pinnedServices().contains(step.spec().name())) {
-            warn(
-                    step,
-                    "is not pinned to its data: %s, and tasks on other nodes get an empty one"
-                            .formatted(SwarmVolumes.describeLocation(volume)));
+            warn(PreflightText.NOT_PINNED_TO_DATA.format(step.subject(), SwarmVolumes.describeLocation(volume)));
         }
     }
 
@@ -137,8 +136,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
                 .filter(node -> node.id().value().equals(volume.nodeId()) && !volume.hasTransfer())
                 .findFirst()
                 .flatMap(owner -> findPlacementConflict(spec, owner))
-                .map(lack -> "volume %1$s is on %2$s, which %3$s; move it with `panal volume move %1$s NODE`"
-                        .formatted(volume.name(), volume.hostname(), lack));
+                .map(lack -> PreflightText.VOLUME_ON_UNFIT_NODE.format(volume.name(), volume.hostname(), lack));
     }
 
     /// Returns the unmet constraint or the availability that keeps a service off a volume's node, if any.
@@ -146,7 +144,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         for (String constraint : spec.constraints()) {
             try {
                 if (!Constraint.parse(constraint).isMetBy(owner)) {
-                    return Optional.of("does not meet " + constraint);
+                    return Optional.of(PlacementText.CONSTRAINT_UNMET.format(constraint));
                 }
             } catch (Constraint.Malformed malformed) {
                 throw new IllegalStateException("the plan has the constraint " + constraint, malformed);
@@ -154,7 +152,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         }
         return Optional.of(owner.spec().availability())
                 .filter(availability -> availability != Node.Availability.ACTIVE)
-                .map(availability -> "has the availability " + availability.word());
+                .map(availability -> PreflightText.HAS_AVAILABILITY.format(availability.word()));
     }
 
     /// Warns if a service's node-bound volumes are on different nodes, so that no task can mount all. Per-replica
@@ -167,20 +165,18 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         for (VolumeView other : volumes) {
             VolumeView first = volumes.getFirst();
             if (!other.nodeId().equals(first.nodeId())) {
-                warn(
-                        step,
-                        "will wait: %s, but %s; bring them together with `panal volume move %s %s`"
-                                .formatted(
-                                        SwarmVolumes.describeLocation(first),
-                                        SwarmVolumes.describeLocation(other),
-                                        other.name(),
-                                        first.hostname()));
+                warn(PreflightText.WILL_WAIT_FOR_VOLUMES.format(
+                        step.subject(),
+                        SwarmVolumes.describeLocation(first),
+                        SwarmVolumes.describeLocation(other),
+                        other.name(),
+                        first.hostname()));
             }
         }
     }
 
-    /// Records a warning, prefixed with the name of the step's service.
-    private void warn(DeploymentStep step, String message) {
-        warnings.add("Warning: " + step.subject() + " " + message);
+    /// Records a warning about a service.
+    private void warn(String message) {
+        warnings.add(PreflightText.WARNING_LINE.format(message));
     }
 }

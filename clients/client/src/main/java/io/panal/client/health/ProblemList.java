@@ -1,5 +1,6 @@
 package io.panal.client.health;
 
+import io.panal.api.reason.DeploymentText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
@@ -91,13 +92,13 @@ public record ProblemList(boolean isOfSwarm, String node, List<ProblemView> entr
                 .toList();
         List<String> lines = new ArrayList<>();
         for (ProblemView problem : found.subList(0, Math.min(PRINTED_MAX, found.size()))) {
-            lines.add("Problem: " + problem.cause());
+            lines.add(DeploymentText.PROBLEM_LINE.format(problem.cause()));
             if (!showsTasks || !problem.refersToTasks()) {
                 lines.add("       > " + problem.remedy());
             }
         }
         if (found.size() > PRINTED_MAX) {
-            lines.add("`panal doctor` lists %d more.".formatted(found.size() - PRINTED_MAX));
+            lines.add(DeploymentText.MORE_PROBLEMS.format(found.size() - PRINTED_MAX));
         }
         return lines;
     }

@@ -3,6 +3,8 @@ package io.panal.client.progress;
 import io.panal.api.model.Service.UpdateState;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
+import io.panal.api.reason.DeploymentText;
+import io.panal.api.reason.StandbyText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
@@ -61,7 +63,8 @@ public final class MissingTaskReasons {
             isUnschedulable |= isUnschedulable(slotTasks.getFirst());
         }
         if (progress.lacking().size() > LISTED_TASKS_MAX) {
-            lines.add(name + ": and " + (progress.lacking().size() - LISTED_TASKS_MAX) + " more tasks");
+            lines.add(name + ": "
+                    + DeploymentText.FURTHER_TASKS.format(progress.lacking().size() - LISTED_TASKS_MAX));
         }
         if (isUnschedulable) {
             lines.addAll(fetchNodeReasons(service));
@@ -106,26 +109,25 @@ public final class MissingTaskReasons {
         TaskView task = slotTasks.getFirst();
         String state = task.stateWord();
         String error = task.error();
-        String since = Text.formatAge(task.sinceText(), now).toLowerCase(Locale.ROOT);
+        String since = Text.formatElapsed(task.sinceText(), now).toLowerCase(Locale.ROOT);
         if (!error.isEmpty()) {
-            return "%s, %s (%s)".formatted(state, error.replace('\n', ' '), since);
+            return DeploymentText.TASK_STATE_BECAUSE.format(state, error.replace('\n', ' '), since);
         }
         List<TaskView> failed =
                 slotTasks.stream().filter(MissingTaskReasons::hasFailed).toList();
         if (!failed.isEmpty()) {
             TaskView last = failed.getFirst();
-            return "%s; the task before %s: %s (%s)%s"
-                    .formatted(
-                            state,
-                            last.stateWord(),
-                            last.error().replace('\n', ' '),
-                            Text.formatAge(last.sinceText(), now).toLowerCase(Locale.ROOT),
-                            failed.size() > 1 ? ", as did " + (failed.size() - 1) + " before it" : "");
+            String elapsed = Text.formatElapsed(last.sinceText(), now).toLowerCase(Locale.ROOT);
+            return failed.size() > 1
+                    ? DeploymentText.TASK_STATE_AFTER_FAILURES.format(
+                            state, last.stateWord(), last.error().replace('\n', ' '), elapsed, failed.size() - 1)
+                    : DeploymentText.TASK_STATE_AFTER_FAILURE.format(
+                            state, last.stateWord(), last.error().replace('\n', ' '), elapsed);
         }
         String message = task.message();
         return message.isEmpty() || message.equals(state)
-                ? "%s (%s)".formatted(state, since)
-                : "%s, %s (%s)".formatted(state, message, since);
+                ? DeploymentText.TASK_STATE.format(state, since)
+                : DeploymentText.TASK_STATE_BECAUSE.format(state, message, since);
     }
 
     /// Returns a line for each node that says why the node rejects the service's tasks. Docker daemons do not
@@ -136,13 +138,16 @@ public final class MissingTaskReasons {
             for (PlacementView node :
                     PlacementView.listOf(engine.list(RequestPath.of(Operation.SERVICE_NODES, service.id())))) {
                 String reason = node.reason();
-                lines.add("    node " + node.hostname() + " " + (reason.isEmpty() ? "accepts another task" : reason));
+                lines.add("    "
+                        + StandbyText.NODE_CLAUSE.format(
+                                node.hostname(),
+                                reason.isEmpty() ? DeploymentText.ACCEPTS_ANOTHER_TASK.format() : reason));
             }
             lines.sort(Text.NATURAL);
             return lines;
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
-                return List.of("    this daemon does not report reasons for each node");
+                return List.of("    " + DeploymentText.NO_REASONS_BY_NODE.format());
             }
             throw refused;
         }

@@ -3,6 +3,7 @@ package io.panal.client.progress;
 import io.panal.api.condition.Progress;
 import io.panal.api.model.Label;
 import io.panal.api.model.Service.UpdateState;
+import io.panal.api.reason.DeploymentText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.view.NodeView;
@@ -25,21 +26,16 @@ import java.util.Set;
 public record ProgressState(
         long running, long desired, List<List<TaskView>> lacking, String failure, boolean keepsFailing) {
 
-    /// The failure message for a service whose command keeps exiting with status 0 and being restarted.
-    private static final String RESTART_LOOP_MESSAGE =
-            "its command ends with status 0, and the swarm starts it again and again: to"
-                    + " run it once, write `restart: on-failure` in the compose file, or use `--restart-condition on-failure`";
-
     public ProgressState {
         lacking = List.copyOf(lacking);
     }
 
-    /// Formats a service's task count, such as `2 of 3 tasks`. While an update is waiting, the text says
+    /// Says how many tasks of a service run: `2 of 3 tasks run`. While an update is waiting, the text says
     /// `new tasks`, because the old tasks still serve but are not counted.
-    public static String formatTaskCount(long running, long desired, ServiceView service) {
+    public static String describeRunningTasks(long running, long desired, ServiceView service) {
         boolean keepsOldTasks =
                 service.hasWaits() && service.hasUpdateState(UpdateState.UPDATING, UpdateState.ROLLBACK_STARTED);
-        return running + " of " + desired + (keepsOldTasks ? " new tasks" : " tasks");
+        return (keepsOldTasks ? DeploymentText.NEW_TASKS_RUN : DeploymentText.TASKS_RUN).format(running, desired);
     }
 
     /// Adds the tasks and the sentence to a service's progress.
@@ -58,8 +54,8 @@ public record ProgressState(
         String failure = switch (progress.obstacle()) {
             case NONE -> "";
             case PAUSED -> service.updateStateWord().replace('_', ' ') + ": " + service.updateMessage();
-            case REPEATED -> RESTART_LOOP_MESSAGE;
-            case GIVEN_UP -> "a task failed, and its restart policy allows no other";
+            case REPEATED -> DeploymentText.RESTARTED_AFTER_SUCCESS.format();
+            case GIVEN_UP -> DeploymentText.NO_RESTART_ALLOWED.format();
         };
         return new ProgressState(progress.running(), progress.desired(), lacking, failure, progress.keepsFailing());
     }

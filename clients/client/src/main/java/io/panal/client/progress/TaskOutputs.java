@@ -1,6 +1,7 @@
 package io.panal.client.progress;
 
 import io.panal.api.model.TaskState;
+import io.panal.api.reason.DeploymentText;
 import io.panal.api.request.Operation;
 import io.panal.api.text.Printable;
 import io.panal.client.engine.EngineClient;
@@ -50,16 +51,21 @@ public final class TaskOutputs {
                 text.append(frame.get().line());
             }
         } catch (IOException | CommandFailure unreadable) {
-            return List.of("The last output of %s cannot be read: %s".formatted(name, unreadable.getMessage()));
+            return List.of(DeploymentText.LAST_OUTPUT_UNREADABLE.format(name, unreadable.getMessage()));
         }
         boolean hasExited =
                 TaskStateRanks.actualRank(task) > TaskStateRanks.RUNNING && !task.hasState(TaskState.SHUTDOWN);
-        String ending = "ended with status " + task.exitCode();
         if (text.isEmpty()) {
-            return List.of("%s printed nothing%s.".formatted(name, hasExited ? " before it " + ending : ""));
+            return List.of(
+                    hasExited
+                            ? DeploymentText.PRINTED_NOTHING_BEFORE_EXIT.format(name, task.exitCode())
+                            : DeploymentText.PRINTED_NOTHING.format(name));
         }
         List<String> lines = new ArrayList<>();
-        lines.add("The last output of %s%s:".formatted(name, hasExited ? ", which " + ending : ""));
+        lines.add(
+                hasExited
+                        ? DeploymentText.LAST_OUTPUT_BEFORE_EXIT.format(name, task.exitCode())
+                        : DeploymentText.LAST_OUTPUT.format(name));
         // A container must not send commands to the user's terminal.
         text.toString()
                 .lines()

@@ -2,6 +2,7 @@ package io.panal.client.stack;
 
 import io.panal.api.Hashes;
 import io.panal.api.model.StackSetting;
+import io.panal.api.reason.EnvironmentText;
 import io.panal.client.deploy.Maintenance;
 import io.panal.client.deploy.Promotion;
 import io.panal.client.deploy.RunningStack;
@@ -98,14 +99,13 @@ public final class AdjustedStack {
 
     private Plan plan(Adjustment adjustment) throws CommandFailure, IOException {
         if (running.services().isEmpty()) {
-            throw CommandFailure.because("nothing found in stack: " + stack);
+            throw CommandFailure.because(EnvironmentText.STACK_IS_EMPTY.format(stack));
         }
         return switch (adjustment) {
             case Adjustment.Promote(String source) -> planPromotion(source);
             case Adjustment.SetVariable(String name, String text, List<String> services) -> {
                 if (!StackVariables.isValidName(name)) {
-                    throw CommandFailure.because(
-                            "a variable's name has letters, digits and `_`, and does not begin with a digit or COMPOSE_");
+                    throw CommandFailure.because(EnvironmentText.INVALID_STORED_NAME.format());
                 }
                 StoredVariables variables = readVariables();
                 yield planVariables(variables, variables.set(Map.of(name, text), services), "set " + name);
@@ -131,7 +131,7 @@ public final class AdjustedStack {
 
     private Plan planPromotion(String source) throws CommandFailure, IOException {
         if (source.equals(stack)) {
-            throw CommandFailure.because("stack %s cannot be promoted to itself".formatted(source));
+            throw CommandFailure.because(EnvironmentText.PROMOTED_TO_ITSELF.format(source));
         }
         Promotion promotion = Promotion.of(session, source, "");
         Consumer<ServiceSpecView> change = promotion.patch(stack, running.services());
@@ -156,8 +156,8 @@ public final class AdjustedStack {
         if (!running.listSecrets().containsKey(name) || content.length == 0) {
             throw CommandFailure.because(
                     content.length == 0
-                            ? "a secret cannot be empty"
-                            : "stack %s has no secret %s".formatted(stack, name));
+                            ? EnvironmentText.EMPTY_STORED_SECRET.format()
+                            : EnvironmentText.STACK_LACKS_SECRET.format(stack, name));
         }
         var secrets = new StoredSecrets(session, stack);
         SecretView next = secrets.findStored(name, content)

@@ -1,5 +1,6 @@
 package io.panal.client.stack;
 
+import io.panal.api.reason.EditorText;
 import io.panal.client.deploy.RunningStack;
 import io.panal.compose.reading.DockerRule;
 import io.panal.compose.reading.FileSource;
@@ -42,11 +43,9 @@ public record EditedComposeFile(String stack, String text, String variables) {
     /// The variable that holds the compose project's name.
     private static final String PROJECT_NAME = "COMPOSE_PROJECT_NAME";
     /// The error for a compose file in the dashboard that refers to another file.
-    private static final String NO_FILES_MESSAGE = "the page has no other files: write variables under `environment`, a"
-            + " config as `content` and a secret as `environment: VARIABLE`, or use `panal stack deploy`";
+    private static final String NO_FILES_MESSAGE = EditorText.PAGE_HAS_NO_OTHER_FILES.format();
     /// The advice appended to a warning that `docker stack deploy` would interpret a key differently.
-    private static final String READS_AS_COMPOSE = "; the page reads it as compose does: to get Docker's result,"
-            + " edit the key, or use `panal stack deploy --read-as docker`";
+    private static final String READS_AS_COMPOSE = "; " + EditorText.PAGE_READS_AS_COMPOSE.format();
 
     /// Encloses the name of a stored variable in place of its value. It is a character for private use.
     private static final String MARK = "\uE000";
@@ -140,14 +139,14 @@ public record EditedComposeFile(String stack, String text, String variables) {
         if (read.project().mappingAt("services").entries().size()
                         + read.project().mappingAt("jobs").entries().size()
                 > SERVICES_MAX) {
-            String reason = "a stack with more than %d services is too large for the page: use `panal stack deploy`"
-                    .formatted(SERVICES_MAX);
+            String reason = EditorText.TOO_MANY_SERVICES_FOR_PAGE.format(SERVICES_MAX);
             return failedResult(List.of(new Problem(read.project().place(), "", reason)), List.of());
         }
         if (read.project().mappingAt("services").entries().isEmpty()
                 && read.project().mappingAt("jobs").entries().isEmpty()) {
             return failedResult(
-                    List.of(new Problem(read.project().place(), "", "the file has no services")), List.of());
+                    List.of(new Problem(read.project().place(), "", EditorText.FILE_HAS_NO_SERVICES.format())),
+                    List.of());
         }
         Mapping project = withExistingSecrets(read, running);
         return switch (Stacks.plan(
@@ -159,10 +158,7 @@ public record EditedComposeFile(String stack, String text, String variables) {
                 warnings.addAll(findSecretLeaks(read));
                 warnings.addAll(findOverridden(read, running));
                 List<Problem> builds = plan.builds().stream()
-                        .map(build -> new Problem(
-                                build.place(),
-                                "build",
-                                "the page builds no images: set `image`, or use `panal stack deploy`"))
+                        .map(build -> new Problem(build.place(), "build", EditorText.PAGE_BUILDS_NO_IMAGES.format()))
                         .toList();
                 yield builds.isEmpty()
                         ? new PlanResult(
@@ -232,9 +228,7 @@ public record EditedComposeFile(String stack, String text, String variables) {
                     .ifPresent(copy -> warnings.add(new Problem(
                             read.project().mappingAt("secrets").place(),
                             "secrets",
-                            ("the variable `%s` contains the secret `%s`, and the swarm keeps it in a config that"
-                                            + " others can read: make it a secret too")
-                                    .formatted(copy.getKey(), secret))));
+                            EditorText.VARIABLE_CONTAINS_SECRET.format(copy.getKey(), secret))));
         }
         return warnings;
     }
@@ -253,11 +247,7 @@ public record EditedComposeFile(String stack, String text, String variables) {
             names.retainAll(readVariables(Map.of()).keySet());
         }
         return names.stream()
-                .map(name -> new Problem(
-                        read.project().place(),
-                        "",
-                        "the value of `%s` is stored in the stack's settings, so the one here has no effect"
-                                .formatted(name)))
+                .map(name -> new Problem(read.project().place(), "", EditorText.STORED_VALUE_WINS.format(name)))
                 .toList();
     }
 
@@ -325,12 +315,12 @@ public record EditedComposeFile(String stack, String text, String variables) {
 
         @Override
         public Files readFiles(String path, int atMostBytes) {
-            return new Files.NotCopyable("the page has no files");
+            return new Files.NotCopyable(EditorText.PAGE_HAS_NO_FILES.format());
         }
 
         @Override
         public Sharing findSharingNode(String path) {
-            return new Sharing.None("only `panal stack deploy` has the folder of a compose file");
+            return new Sharing.None(EditorText.PAGE_HAS_NO_FOLDER.format());
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.panal.client.stack;
 
+import io.panal.api.reason.DeploymentText;
 import io.panal.api.request.Operation.Verb;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.engine.EngineClient;
@@ -66,7 +67,7 @@ public final class StackRemoval {
             }
             if (!any) {
                 if (volumes.isEmpty()) {
-                    session.err().println("Nothing found in stack: " + stack);
+                    session.err().println(DeploymentText.NOTHING_TO_REMOVE.format(stack));
                 }
                 continue;
             }
@@ -88,7 +89,7 @@ public final class StackRemoval {
             kept.forEach(session.out()::println);
             describeRemainingSecrets(keptSecrets).forEach(session.out()::println);
             if (!complete) {
-                errors.add("Failed to remove some resources from stack: " + stack);
+                errors.add(DeploymentText.REMOVAL_INCOMPLETE.format(stack));
             }
         }
         if (!errors.isEmpty()) {
@@ -117,31 +118,33 @@ public final class StackRemoval {
             boolean isMounted = others.removeAll(names);
             if (removed.contains(name(volume))) {
                 unpinned.remove(name(volume));
+                String location = SwarmVolumes.describeLocation(volume);
             } else if (isMounted || stack.equals(volume.labels().get(StackPlan.LABEL))) {
                 unpinned.remove(name(volume));
-                lines.add("Keeping data: " + SwarmVolumes.describeLocation(volume)
-                        + (others.isEmpty() ? "" : ", in use by " + String.join(", ", others)));
+                String location = SwarmVolumes.describeLocation(volume);
+                lines.add(DeploymentText.KEEPING_DATA.format(
+                        others.isEmpty()
+                                ? location
+                                : DeploymentText.DATA_IN_USE_BY.format(location, String.join(", ", others))));
                 if (others.isEmpty()) {
                     unused.add(name(volume));
                 }
             }
         }
         if (!unused.isEmpty()) {
-            lines.add("To delete the data, type: panal volume rm " + String.join(" ", unused));
+            lines.add(DeploymentText.TO_DELETE_DATA.format(String.join(" ", unused)));
         }
-        unpinned.forEach(name -> lines.add(
-                "Keeping data: volume %1$s is on each node that ran a task; `docker volume rm %1$s` there removes it"
-                        .formatted(name)));
+        unpinned.forEach(
+                name -> lines.add(DeploymentText.KEEPING_DATA.format(DeploymentText.DATA_ON_EACH_NODE.format(name))));
         return lines;
     }
 
     /// Returns the output lines about the secrets that stay for backups, with the command that deletes them.
     private static List<String> describeRemainingSecrets(List<String> names) {
         List<String> lines = new ArrayList<>();
-        names.forEach(name -> lines.add("Keeping secret %s: it has the password of backups".formatted(name)));
+        names.forEach(name -> lines.add(DeploymentText.KEEPING_BACKUP_PASSWORD.format(name)));
         if (!names.isEmpty()) {
-            lines.add("If you have its file, or need the backups no longer, type: panal secret rm --force "
-                    + String.join(" ", names));
+            lines.add(DeploymentText.TO_DELETE_BACKUP_PASSWORD.format(String.join(" ", names)));
         }
         return lines;
     }
@@ -164,7 +167,7 @@ public final class StackRemoval {
             Iterator<Optional<String>> errors =
                     session.requests().runAll(removals).iterator();
             for (JsonObject object : batch) {
-                session.out().println("Removing " + kind + " " + name(object));
+                session.out().println(DeploymentText.REMOVING_OBJECT.format(kind + " " + name(object)));
                 Optional<String> error = errors.next();
                 if (error.isPresent()) {
                     session.out().flush();
@@ -184,7 +187,7 @@ public final class StackRemoval {
             engine.delete(Verb.REMOVE.of(kind), id);
             return Optional.empty();
         } catch (RefusedException refused) {
-            return Optional.of("Failed to remove " + kind + " " + id + ": " + refused.getMessage());
+            return Optional.of(DeploymentText.REMOVAL_FAILED.format(kind + " " + id, refused.getMessage()));
         }
     }
 }

@@ -44,9 +44,15 @@ public final class Text {
 
     /// Returns the age of an API timestamp, such as `5 seconds ago`; an empty string if the timestamp is invalid.
     public static String formatAge(String timestamp, Instant now) {
+        String elapsed = formatElapsed(timestamp, now);
+        return elapsed.isEmpty() ? "" : elapsed + " ago";
+    }
+
+    /// Returns the time since an API timestamp, such as `5 seconds`; an empty string if the timestamp is invalid.
+    public static String formatElapsed(String timestamp, Instant now) {
         try {
             long seconds = Duration.between(Instant.parse(timestamp), now).toSeconds();
-            return Durations.human(seconds) + " ago";
+            return Durations.human(seconds);
         } catch (DateTimeParseException _) {
             return "";
         }

@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Place;
 import java.math.BigDecimal;
@@ -46,7 +47,7 @@ final class ConsistencyChecks {
         }
         project.mappingAt("jobs").entries().forEach((name, entry) -> {
             if (project.mappingAt("services").at(name).isPresent()) {
-                findings.addError(entry.place(), KeyPath.of("jobs", name), "a service has this name already");
+                findings.addError(entry.place(), KeyPath.of("jobs", name), ComposeText.NAME_OF_A_SERVICE.format());
             }
         });
     }
@@ -55,7 +56,7 @@ final class ConsistencyChecks {
     private void checkName(String name, Place place, KeyPath trail) {
         boolean isName = !name.isEmpty() && name.chars().allMatch(ConsistencyChecks::isNameCharacter);
         if (!isName) {
-            findings.addError(place, trail, "a name consists of letters from a to z, digits, `.`, `_` and `-`");
+            findings.addError(place, trail, ComposeText.INVALID_NAME_CHARACTERS.format());
         }
     }
 
@@ -73,7 +74,7 @@ final class ConsistencyChecks {
                 checkService(object, place, trail);
                 if (Stream.of("manual", "schedule")
                         .noneMatch(key -> object.mappingAt("triggers").at(key).isPresent())) {
-                    findings.addError(place, trail.at("triggers"), "needs `manual` or `schedule`");
+                    findings.addError(place, trail.at("triggers"), ComposeText.NEEDS_TRIGGER.format());
                 }
             }
             default -> {}
@@ -86,7 +87,14 @@ final class ConsistencyChecks {
                 keys.stream().filter(key -> object.at(key).isPresent()).toList();
         if (present.size() > 1) {
             findings.addError(
-                    place, trail, "has `%s`; only one of them is allowed".formatted(String.join("` and `", present)));
+                    place,
+                    trail,
+                    present.size() == 2
+                            ? ComposeText.TWO_EXCLUSIVE_KEYS.format(present.get(0), present.get(1))
+                            : ComposeText.MORE_EXCLUSIVE_KEYS.format(
+                                    present.get(0),
+                                    present.get(1),
+                                    String.join("` and `", present.subList(2, present.size()))));
         }
     }
 
@@ -95,7 +103,7 @@ final class ConsistencyChecks {
     private void checkService(Mapping service, Place place, KeyPath trail) {
         if (Stream.of("image", "build", "provider")
                 .noneMatch(key -> service.at(key).isPresent())) {
-            findings.addError(place, trail, "needs an `image`, or `build` to make one");
+            findings.addError(place, trail, ComposeText.NEEDS_IMAGE_OR_BUILD.format());
         }
         if (!service.mappingAt("networks").entries().isEmpty()) {
             requireAtMostOneKey(service, List.of("network_mode", "networks"), place, trail);
@@ -105,8 +113,7 @@ final class ConsistencyChecks {
                 .or(() -> service.mappingAt("deploy").text("replicas"))
                 .orElse("1"));
         if (service.at("container_name").isPresent() && copies > 1) {
-            findings.addWarning(
-                    place, trail.at("container_name"), "it becomes a DNS name for all %d tasks".formatted(copies));
+            findings.addWarning(place, trail.at("container_name"), ComposeText.NAME_FOR_ALL_TASKS.format(copies));
         }
     }
 
@@ -123,8 +130,7 @@ final class ConsistencyChecks {
             findings.addError(
                     service.at(keys.key()).orElse(service).place(),
                     trail.at(keys.key()),
-                    "differs from `deploy.%s`, which has the same meaning"
-                            .formatted(String.join(".", keys.inDeploy())));
+                    ComposeText.DIFFERS_FROM_DEPLOY.format(String.join(".", keys.inDeploy())));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Place;
 import java.util.ArrayList;
@@ -101,9 +102,9 @@ final class DependencyCycleCheck {
         hasCycle = true;
         Place place = services.mappingAt(first).place();
         KeyPath trail = KeyPath.of("services", first, "depends_on");
-        String message = "services wait for each other: " + String.join(" -> ", cycle);
+        String message = ComposeText.DEPENDENCY_CYCLE.format(String.join(" -> ", cycle));
         if (isPlain) {
-            findings.addWarning(place, trail, message + "; so all services start at once, as in Docker's swarm");
+            findings.addWarning(place, trail, ComposeText.ALL_START_AT_ONCE.format(message));
         } else {
             findings.addError(place, trail, message);
         }

@@ -1,5 +1,7 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
+import io.panal.api.reason.ReasonKind;
 import java.util.List;
 
 /// A difference between how `docker stack deploy` and Docker Compose interpret the same compose file.
@@ -7,29 +9,30 @@ import java.util.List;
 /// Source: `docker stack config` of version 28.2, which `DockerReaderTest` runs on generated files.
 public enum DockerRule {
     /// `docker stack deploy` does not interpret quotes, `$` or `#` in the values of an `env_file`.
-    LITERAL_ENV_FILE("takes an `env_file` literally, with its quotes, `$` and `#`"),
+    LITERAL_ENV_FILE(ComposeText.DOCKER_TAKES_ENV_FILE_LITERALLY),
     /// `docker stack deploy` ignores the project's `.env` file.
-    NO_DOT_ENV("does not read `.env`"),
+    NO_DOT_ENV(ComposeText.DOCKER_READS_NO_DOT_ENV),
     /// `docker stack deploy` does not interpolate nested variables, as in `${A:-$B}`.
-    FLAT_DEFAULTS("replaces no variable in a default, and reads `$A-b` as `${A-b}`"),
+    FLAT_DEFAULTS(ComposeText.DOCKER_HAS_FLAT_DEFAULTS),
     /// `docker stack deploy` normalizes unquoted numbers and dates.
-    NUMBERS("rewrites unquoted numbers and dates, such as 1.10 to 1.1"),
+    NUMBERS(ComposeText.DOCKER_REWRITES_NUMBERS),
     /// `docker stack deploy` takes an empty variable's value from the client's environment.
-    EMPTY_VARIABLES("fills an empty variable from your environment"),
+    EMPTY_VARIABLES(ComposeText.DOCKER_FILLS_EMPTY_VARIABLES),
     /// `docker stack deploy` treats `#` in a command string as the start of a comment.
-    COMMAND_COMMENTS("drops a command's line from a word that begins with `#`"),
+    COMMAND_COMMENTS(ComposeText.DOCKER_DROPS_COMMENTS),
     /// `docker stack deploy` ignores a service's `network_mode`.
-    NO_NETWORK_MODE("ignores `network_mode`"),
+    NO_NETWORK_MODE(ComposeText.DOCKER_IGNORES_NETWORK_MODE),
     /// `docker stack deploy` lets a later compose file replace some values that Docker Compose merges.
-    MERGING("lets a later file replace more of an earlier one");
+    MERGING(ComposeText.DOCKER_REPLACES_MORE);
 
     /// Limits the keys that a message names.
     private static final int KEYS_MAX = 3;
 
     /// The behaviour of `docker stack deploy`, as a phrase for warnings.
-    private final String description;
+    @SuppressWarnings("ImmutableEnumChecker") // a constant of an enum
+    private final ReasonKind description;
 
-    DockerRule(String description) {
+    DockerRule(ReasonKind description) {
         this.description = description;
     }
 
@@ -37,7 +40,8 @@ public enum DockerRule {
     /// keys under this rule.
     public String describeFor(List<String> keys) {
         String named = String.join(", ", keys.subList(0, Math.min(KEYS_MAX, keys.size())));
-        String rest = keys.size() > KEYS_MAX ? " and %d more".formatted(keys.size() - KEYS_MAX) : "";
-        return "%s%s: `docker stack deploy` %s".formatted(named, rest, description);
+        return keys.size() > KEYS_MAX
+                ? ComposeText.DOCKER_READS_MORE.format(named, keys.size() - KEYS_MAX, description.format())
+                : ComposeText.DOCKER_READS.format(named, description.format());
     }
 }

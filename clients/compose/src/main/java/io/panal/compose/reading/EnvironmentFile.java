@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.compose.tree.Place;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -70,8 +71,7 @@ final class EnvironmentFile {
         }
         sizeBudget.charge(totalValueLength, new Place(file, line, 1));
         if (totalValueLength > TOTAL_VALUE_LENGTH_MAX) {
-            reportError("the values have more than %,d characters after variables are replaced"
-                    .formatted(TOTAL_VALUE_LENGTH_MAX));
+            reportError(ComposeText.VARIABLES_TOO_LONG.format("%,d".formatted(TOTAL_VALUE_LENGTH_MAX)));
         }
         earlier.putAll(variables);
     }
@@ -103,7 +103,7 @@ final class EnvironmentFile {
         int separator = separatorIndex(start);
         String name = start.substring(0, separator).strip();
         if (!name.chars().allMatch(EnvironmentFile::isNameCharacter)) {
-            reportError("`%s` is not a valid name for a variable".formatted(name));
+            reportError(ComposeText.INVALID_VARIABLE_NAME.format(name));
             nextLine();
             return;
         }
@@ -146,13 +146,13 @@ final class EnvironmentFile {
         }
         if (position >= text.length()) {
             line = begin;
-            reportError("no %c closes the value of `%s`".formatted(quote, name));
+            reportError(ComposeText.QUOTE_NOT_CLOSED.format(quote, name));
             return;
         }
         position++;
         String rest = text.substring(position, lineEnd()).strip();
         if (!rest.isEmpty() && !rest.startsWith("#")) {
-            reportError("there is an unexpected `%s` after the value of `%s`".formatted(rest, name));
+            reportError(ComposeText.TEXT_AFTER_VALUE.format(rest, name));
         }
         put(name, quote == '"' ? interpolate(value.toString()) : value.toString());
         nextLine();
@@ -191,8 +191,8 @@ final class EnvironmentFile {
                         new Place(file, line, 1),
                         KeyPath.of(),
                         decryptedValues.isPresent()
-                                ? "a `$` names a variable that is not set and counts as empty: put the value in single quotes"
-                                : "the variable `%s` is not set; it counts as empty".formatted(name));
+                                ? ComposeText.DOLLAR_NAMES_NOTHING.format()
+                                : ComposeText.VARIABLE_COUNTS_AS_EMPTY.format(name));
             }
         };
         return switch (Variables.interpolate(value, source)) {
@@ -243,8 +243,6 @@ final class EnvironmentFile {
         findings.addError(
                 new Place(file, line, 1),
                 KeyPath.of(),
-                decryptedValues.isPresent()
-                        ? "this line is not valid after decryption: write it as NAME='value'"
-                        : message);
+                decryptedValues.isPresent() ? ComposeText.INVALID_DECRYPTED_LINE.format() : message);
     }
 }

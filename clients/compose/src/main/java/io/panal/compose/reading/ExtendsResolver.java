@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.api.text.Suggestions;
 import io.panal.compose.specification.Specification;
 import io.panal.compose.tree.Mapping;
@@ -103,7 +104,7 @@ final class ExtendsResolver {
         if (isCircle || chain.size() > CHAIN_LENGTH_MAX) {
             String steps = String.join(" -> ", chain.subList(Math.max(0, chain.size() - 10), chain.size()));
             findings.addError(
-                    place, trail, (isCircle ? "services extend each other: " : "the chain is too long: ") + steps);
+                    place, trail, (isCircle ? ComposeText.EXTENDS_CYCLE : ComposeText.EXTENDS_TOO_LONG).format(steps));
             return alone;
         }
         Optional<String> file = reference.text("file");
@@ -111,7 +112,7 @@ final class ExtendsResolver {
         if (other.services.at(base).isEmpty()) {
             String question =
                     Suggestions.forComposeMessage(base, other.services.entries().sequencedKeySet());
-            findings.addError(place, trail, "there is no service `%s` in %s%s".formatted(base, other.path, question));
+            findings.addError(place, trail, ComposeText.NO_SERVICE_TO_EXTEND.format(base, other.path) + question);
             return alone;
         }
         Mapping inherited = other.resolveService(base, chain);

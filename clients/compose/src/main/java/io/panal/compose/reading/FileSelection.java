@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.compose.tree.Place;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,7 @@ record FileSelection(List<String> files, ReadContext surroundings, boolean lacks
             findings.addError(
                     new Place(start, 1, 1),
                     KeyPath.of(),
-                    "there is no %s here or above".formatted(String.join(", ", DEFAULT_FILE_NAMES)));
+                    ComposeText.NO_COMPOSE_FILE.format(String.join(", ", DEFAULT_FILE_NAMES)));
             return new FileSelection(files, here, false);
         }
         String directory = chosen.or(() -> files.stream()

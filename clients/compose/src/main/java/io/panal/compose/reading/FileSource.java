@@ -1,5 +1,7 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
+
 /// Provides file contents to the compose parser, which performs no IO.
 public interface FileSource {
     /// The maximum size of a file that the parser reads: 16 MiB.
@@ -16,7 +18,7 @@ public interface FileSource {
     ///
     /// @return [Result.Content] or [Result.Unreadable]
     default Result decrypt(byte[] content, SopsFormat format) {
-        return new Result.Unreadable("only `panal stack deploy` decrypts, with the keys of its user");
+        return new Result.Unreadable(ComposeText.ONLY_DEPLOY_DECRYPTS.format());
     }
 
     /// Receives the value of each variable in a decrypted file, even if the project is rejected later.

@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.api.text.Suggestions;
 import io.panal.compose.specification.KeyShape;
 import io.panal.compose.specification.ShortForm;
@@ -70,31 +71,30 @@ final class LongFormConverter {
     /// Validates a single value's type and allowed choices, and returns the canonical form. Makes paths absolute.
     private Tree convertScalar(KeyShape.Value value, Tree input, KeyPath trail) {
         if (!(input instanceof Scalar scalar)) {
-            return reportInvalid(input, trail, "must be " + value.kind().description());
+            return reportInvalid(
+                    input, trail, ComposeText.MUST_BE.format(value.kind().description()));
         }
         Optional<Scalar> known = ValueForms.normalize(value.kind(), scalar);
         if (known.isEmpty()) {
             return reportInvalid(
-                    input, trail, "must be %s, not `%s`".formatted(value.kind().description(), scalar.text()));
+                    input, trail, ComposeText.MUST_BE_NOT.format(value.kind().description(), scalar.text()));
         }
         boolean isFree = value.choices().isEmpty() || scalar.text().isEmpty();
         if (!isFree && value.choices().stream().noneMatch(choice -> matchesChoice(choice, scalar.text()))) {
             String choices = String.join("`, `", value.choices());
-            return reportInvalid(input, trail, "must be one of `%s`, not `%s`".formatted(choices, scalar.text()));
+            return reportInvalid(input, trail, ComposeText.MUST_BE_ONE_OF.format(choices, scalar.text()));
         }
         if (value.kind() == ValueKind.BOOLEAN && ValueForms.isLegacyBoolean(scalar.text())) {
             findings.addWarning(
                     scalar.place(),
                     trail,
-                    "`%s` counts as `%s`; today's YAML has `true` and `false` only"
-                            .formatted(scalar.text(), known.get().text()));
+                    ComposeText.OLD_BOOLEAN.format(scalar.text(), known.get().text()));
         }
         if (value.kind() == ValueKind.MODE && ValueForms.isAmbiguousMode(scalar)) {
             findings.addWarning(
                     scalar.place(),
                     trail,
-                    "`%s` is decimal, which is %s; write `0%s` for octal"
-                            .formatted(scalar.text(), known.get().text(), scalar.text()));
+                    ComposeText.DECIMAL_MODE.format(scalar.text(), known.get().text()));
         }
         return value.kind() == ValueKind.PATH || value.kind() == ValueKind.SOURCE
                 ? resolvePath(value.kind(), known.get())
@@ -126,8 +126,7 @@ final class LongFormConverter {
             return reportInvalid(
                     input,
                     trail,
-                    "must have keys of its own, such as `%s:`"
-                            .formatted(section.keys().firstEntry().getKey()));
+                    ComposeText.NEEDS_KEYS.format(section.keys().firstEntry().getKey()));
         }
         SequencedMap<String, Mapping.Entry> converted = new LinkedHashMap<>();
         for (var entry : mapping.entries().entrySet()) {
@@ -142,7 +141,7 @@ final class LongFormConverter {
             } else {
                 String nearest =
                         Suggestions.forComposeMessage(name, section.keys().sequencedKeySet());
-                findings.addError(place, trail.at(name), "is not a key of the specification" + nearest);
+                findings.addError(place, trail.at(name), ComposeText.NOT_IN_SPECIFICATION.format() + nearest);
             }
         }
         return withAbsoluteBindPaths(new Mapping(mapping.place(), converted));
@@ -175,7 +174,7 @@ final class LongFormConverter {
     /// Converts a mapping with user-chosen keys, such as `services` or `labels`, to Compose's long syntax.
     private Tree convertMap(KeyShape.Names names, Tree input, KeyPath trail) {
         if (!(input instanceof Mapping mapping)) {
-            return reportInvalid(input, trail, "must be names with their values, as in `a: b`");
+            return reportInvalid(input, trail, ComposeText.NEEDS_NAMES_AND_VALUES.format());
         }
         SequencedMap<String, Mapping.Entry> converted = new LinkedHashMap<>();
         for (var entry : mapping.entries().entrySet()) {
@@ -204,14 +203,14 @@ final class LongFormConverter {
     /// list's merge rule.
     private Tree convertList(KeyShape.Items items, Tree input, KeyPath trail) {
         if (!(input instanceof Sequence sequence)) {
-            return reportInvalid(input, trail, "must be a list");
+            return reportInvalid(input, trail, ComposeText.NEEDS_LIST.format());
         }
         List<Tree> converted = new ArrayList<>();
         for (Tree item : sequence.items()) {
             KeyPath below = trail.at(converted.size());
             Tree value = convert(items.item(), item, below);
             if (item instanceof Scalar scalar && scalar.isNull()) {
-                findings.addError(item.place(), below, "is empty");
+                findings.addError(item.place(), below, ComposeText.VALUE_IS_EMPTY.format());
             }
             // Items of lists are never merged with those of later files, so they are completed here. Joining lists
             // by key needs the default values.

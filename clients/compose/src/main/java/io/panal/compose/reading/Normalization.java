@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.compose.specification.KeyShape;
 import io.panal.compose.specification.SpecificationKey;
 import io.panal.compose.specification.ValueForms;
@@ -35,7 +36,7 @@ final class Normalization {
             findings.addError(
                     new Place(tree.place().file(), 1, 1),
                     KeyPath.of(),
-                    "there are more than %,d values, including extended services".formatted(YamlDocuments.VALUES_MAX));
+                    ComposeText.TOO_MANY_EXTENDED_VALUES.format("%,d".formatted(YamlDocuments.VALUES_MAX)));
             return tree;
         }
         return switch (shape.longForm()) {
@@ -114,7 +115,7 @@ final class Normalization {
     /// Reports an absent key if required, and returns the key's default entry, if any.
     private Optional<Mapping.Entry> onMissingKey(SpecificationKey key, Mapping mapping, KeyPath trail) {
         if (key.isRequired()) {
-            findings.addError(mapping.place(), trail, "lacks the key `%s`".formatted(key.name()));
+            findings.addError(mapping.place(), trail, ComposeText.LACKS_KEY.format(key.name()));
         }
         return key.defaultValue()
                 .flatMap(otherwise -> defaultValue(key, otherwise, mapping))

@@ -1,5 +1,7 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
+import io.panal.api.reason.ReasonKind;
 import io.panal.compose.specification.KeyShape;
 import io.panal.compose.specification.Specification;
 import io.panal.compose.specification.SpecificationKey;
@@ -75,7 +77,9 @@ final class ProjectLoader {
         for (String path : paths) {
             if (++fileCount > FILES_MAX) {
                 findings.addError(
-                        referrer, KeyPath.of("include"), "more than %,d files are included".formatted(FILES_MAX));
+                        referrer,
+                        KeyPath.of("include"),
+                        ComposeText.TOO_MANY_INCLUDES.format("%,d".formatted(FILES_MAX)));
                 return model;
             }
             Document document = readLongForm(path, surroundings, referrer);
@@ -178,8 +182,8 @@ final class ProjectLoader {
         }
         boolean isCircle = chain.contains(paths.getFirst());
         if (isCircle || chain.size() > INCLUDE_DEPTH_MAX) {
-            String message = isCircle ? "files include each other: %s -> %s" : "includes are nested too deep: %s -> %s";
-            findings.addError(place, trail, message.formatted(String.join(" -> ", chain), paths.getFirst()));
+            ReasonKind message = isCircle ? ComposeText.INCLUDE_CYCLE : ComposeText.INCLUDES_TOO_DEEP;
+            findings.addError(place, trail, message.format(String.join(" -> ", chain), paths.getFirst()));
             return Mapping.empty(place);
         }
         String directory = include.text("project_directory").orElse(ReadContext.parentOf(paths.getFirst()));

@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.EditorText;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Place;
 import io.panal.compose.tree.Scalar;
@@ -92,11 +93,7 @@ final class ProjectSizeBudget {
         if (!isExceeded()) {
             remaining -= size;
             if (isExceeded()) {
-                findings.addError(
-                        place,
-                        KeyPath.of(),
-                        "the file is too large for the page once its aliases, variables, `extends` and ranges of"
-                                + " ports are written out: use `panal stack deploy`");
+                findings.addError(place, KeyPath.of(), EditorText.EXPANSION_TOO_LARGE_FOR_PAGE.format());
             }
         }
     }

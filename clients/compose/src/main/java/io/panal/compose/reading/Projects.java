@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Place;
 import io.panal.compose.tree.Scalar;
@@ -152,8 +153,8 @@ public final class Projects {
             findings.addError(
                     new Place(selection.files().getFirst(), 1, 1),
                     KeyPath.of(),
-                    "there is no environment %1$s: it needs a file compose.%1$s.yaml or .env.%1$s beside this one"
-                            .formatted(request.variant().orElseThrow().files()));
+                    ComposeText.NO_SUCH_ENVIRONMENT.format(
+                            request.variant().orElseThrow().files()));
             return Optional.empty();
         }
         ReadContext surroundings = selection.surroundings();
@@ -233,8 +234,7 @@ public final class Projects {
             findings.addError(
                     new Place(selection.files().getFirst(), 1, 1),
                     KeyPath.of("name"),
-                    "`%s` is not a valid project name, which consists of letters from a to z, digits, `_` and `-`"
-                            .formatted(name));
+                    ComposeText.INVALID_PROJECT_NAME.format(name));
         }
         return name;
     }

@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.api.text.Suggestions;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Place;
@@ -115,15 +116,14 @@ final class ReferenceChecks {
         }
         List<Tree> profiles = unfilteredProject.mappingAt(kind).mappingAt(name).items("profiles");
         if (!profiles.isEmpty() && profiles.getFirst() instanceof Scalar profile) {
-            findings.addError(
-                    place, trail, "`%s` is only included with `--profile %s`".formatted(name, profile.text()));
+            findings.addError(place, trail, ComposeText.ONLY_WITH_PROFILE.format(name, profile.text()));
             return;
         }
-        String path = "; the path of a folder begins with `/`, `./` or `../`";
+        String path = "; " + ComposeText.FOLDER_PATH_HINT.format();
         boolean isPath = kind.equals("volumes") && name.contains("/");
         String help = isPath
                 ? path
                 : Suggestions.forComposeMessage(name, objects.entries().sequencedKeySet());
-        findings.addError(place, trail, "`%s` is not defined in `%s`%s".formatted(name, kind, help));
+        findings.addError(place, trail, ComposeText.NOT_DEFINED_IN.format(name, kind) + help);
     }
 }

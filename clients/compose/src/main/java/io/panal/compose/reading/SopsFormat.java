@@ -27,9 +27,6 @@ public enum SopsFormat {
     /// The value of [#KEY] that disables decryption of a file.
     public static final String KEEP = "keep";
 
-    /// The hint at the end of a decryption error, which explains how to deploy the file encrypted.
-    public static final String HOW_TO_KEEP = "if the container decrypts it, add `x-sops: keep` beside its path";
-
     /// The start of each value that sops has encrypted.
     private static final String CIPHERTEXT_PREFIX = "ENC[AES256_GCM,data:";
 

@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Place;
 import io.panal.compose.tree.Scalar;
@@ -89,8 +90,7 @@ final class Substitution {
             case Variables.Outcome.Text(String text) -> {
                 totalLength += text.length();
                 if (totalLength > TOTAL_LENGTH_MAX) {
-                    findings.addError(
-                            scalar.place(), trail, "the file's values are too long after variables are replaced");
+                    findings.addError(scalar.place(), trail, ComposeText.FILE_VALUES_TOO_LONG.format());
                 }
                 yield new Scalar(scalar.place(), text, scalar.form());
             }
@@ -112,8 +112,7 @@ final class Substitution {
             @Override
             public void onMissing(String name) {
                 if (reportedUnsetVariables.add(name)) {
-                    findings.addWarning(
-                            place, trail, "the variable `%s` is not set; it counts as empty".formatted(name));
+                    findings.addWarning(place, trail, ComposeText.VARIABLE_COUNTS_AS_EMPTY.format(name));
                 }
             }
         };

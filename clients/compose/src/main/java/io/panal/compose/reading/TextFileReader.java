@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.api.text.Utf8;
 import io.panal.compose.tree.Place;
 import java.nio.charset.StandardCharsets;
@@ -68,14 +69,11 @@ final class TextFileReader {
             return Optional.of(new EnvironmentFile(file.path(), file.text(), surroundings::variable, findings));
         }
         FileSource.Result plain = format.get().isParsed()
-                ? new FileSource.Result.Unreadable("its format is %s: encrypt lines of NAME=value as dotenv or binary"
-                        .formatted(format.get().inputType()))
+                ? new FileSource.Result.Unreadable(
+                        ComposeText.WRONG_SOPS_FORMAT.format(format.get().inputType()))
                 : files.decrypt(bytes, format.get());
         if (plain instanceof FileSource.Result.Unreadable(String reason)) {
-            findings.addError(
-                    file.referrer(),
-                    file.trail(),
-                    "`%s` is encrypted with sops, and %s".formatted(file.path(), reason));
+            findings.addError(file.referrer(), file.trail(), ComposeText.FILE_ENCRYPTED.format(file.path(), reason));
             return Optional.empty();
         }
         return textOrReportError(file.path(), plain, file.referrer(), file.trail())
@@ -92,11 +90,7 @@ final class TextFileReader {
         Optional<String> text = readAsStored(path, referrer, trail);
         if (text.isPresent()
                 && SopsFormat.of(text.get().getBytes(StandardCharsets.UTF_8)).isPresent()) {
-            return reportError(
-                    referrer,
-                    trail,
-                    "`%s` is encrypted with sops: keep it plain, and move its passwords to an encrypted secret, `env_file` or `.env`"
-                            .formatted(path));
+            return reportError(referrer, trail, ComposeText.COMPOSE_FILE_ENCRYPTED.format(path));
         }
         return text;
     }
@@ -104,7 +98,7 @@ final class TextFileReader {
     /// Reads a local text file without decrypting; reports an error and returns empty on failure.
     Optional<String> readAsStored(String path, Place referrer, KeyPath trail) {
         if (path.contains("://")) {
-            return reportError(referrer, trail, "`%s` is not on this machine; fetch it first".formatted(path));
+            return reportError(referrer, trail, ComposeText.FILE_IS_REMOTE.format(path));
         }
         return textOrReportError(path, files.read(path, FileSource.FILE_BYTES_MAX), referrer, trail);
     }
@@ -113,18 +107,17 @@ final class TextFileReader {
     private Optional<String> textOrReportError(String path, FileSource.Result result, Place referrer, KeyPath trail) {
         return switch (result) {
             case FileSource.Result.Content(byte[] bytes) -> decodeUtf8(path, bytes);
-            case FileSource.Result.Missing _ -> reportError(referrer, trail, "there is no file `%s`".formatted(path));
+            case FileSource.Result.Missing _ -> reportError(referrer, trail, ComposeText.NO_SUCH_FILE.format(path));
             case FileSource.Result.TooLong(long bytes) ->
                 reportError(
                         referrer,
                         trail,
-                        "`%s` has %,d MB; the limit is %d MB"
-                                .formatted(
-                                        path,
-                                        bytes / BYTES_IN_MEGABYTE,
-                                        FileSource.FILE_BYTES_MAX / BYTES_IN_MEGABYTE));
+                        ComposeText.FILE_OVER_LIMIT.format(
+                                path,
+                                "%,d".formatted(bytes / BYTES_IN_MEGABYTE),
+                                FileSource.FILE_BYTES_MAX / BYTES_IN_MEGABYTE));
             case FileSource.Result.Unreadable(String reason) ->
-                reportError(referrer, trail, "could not read `%s`: %s".formatted(path, reason));
+                reportError(referrer, trail, ComposeText.FILE_UNREADABLE.format(path, reason));
         };
     }
 

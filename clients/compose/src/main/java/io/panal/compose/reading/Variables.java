@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
 import java.util.Optional;
 
 /// Interpolates `$NAME` and `${NAME...}` in a string, with Compose's syntax. `$$` is a literal dollar sign.
@@ -65,7 +66,7 @@ final class Variables {
     /// Replaces the variables in `text`, which is nested in `depth` enclosing expressions.
     private String interpolate(String text, int depth) throws Failure {
         if (depth > NESTING_DEPTH_MAX) {
-            throw new Failure("variables are nested deeper than %d levels".formatted(NESTING_DEPTH_MAX));
+            throw new Failure(ComposeText.VARIABLES_TOO_DEEP.format(NESTING_DEPTH_MAX));
         }
         StringBuilder result = new StringBuilder();
         int at = 0;
@@ -89,8 +90,7 @@ final class Variables {
                 result.append('$');
             }
             if (result.length() > RESULT_LENGTH_MAX) {
-                throw new Failure(
-                        "has more than %,d characters after variables are replaced".formatted(RESULT_LENGTH_MAX));
+                throw new Failure(ComposeText.VALUE_TOO_LONG.format("%,d".formatted(RESULT_LENGTH_MAX)));
             }
         }
         return result.append(text, at, text.length()).toString();
@@ -120,7 +120,9 @@ final class Variables {
                 if (value.isEmpty()) {
                     String reason = interpolate(operand, depth + 1);
                     throw new Failure(
-                            "needs the variable `%s`%s".formatted(name, reason.isEmpty() ? "" : ": " + reason));
+                            reason.isEmpty()
+                                    ? ComposeText.NEEDS_VARIABLE.format(name)
+                                    : ComposeText.NEEDS_VARIABLE_BECAUSE.format(name, reason));
                 }
                 yield value.get();
             }
@@ -147,7 +149,8 @@ final class Variables {
                 return i + 1;
             }
         }
-        throw new Failure("no `}` closes `${%s`".formatted(text.substring(from, Math.min(text.length(), from + 20))));
+        throw new Failure(
+                ComposeText.BRACE_NOT_CLOSED.format("${" + text.substring(from, Math.min(text.length(), from + 20))));
     }
 
     /// Returns the index after the variable name that starts at `from`.
@@ -167,6 +170,6 @@ final class Variables {
 
     /// Creates the error for a malformed `${...}` expression.
     private static Failure notAVariable(String inside) {
-        return new Failure("`${%s}` is not a variable; write `$$` for a dollar sign".formatted(inside));
+        return new Failure(ComposeText.NOT_A_VARIABLE.format("${" + inside + "}"));
     }
 }

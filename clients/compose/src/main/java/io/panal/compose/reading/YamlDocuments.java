@@ -1,5 +1,8 @@
 package io.panal.compose.reading;
 
+import io.panal.api.reason.ComposeText;
+import io.panal.api.reason.EditorText;
+import io.panal.api.reason.ReasonKind;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Place;
 import io.panal.compose.tree.Scalar;
@@ -84,12 +87,13 @@ final class YamlDocuments {
             Place place =
                     exception.getProblemMark().map(mark -> place(file, mark)).orElse(new Place(file, 1, 1));
             boolean isLimit = OWN_ERROR_CONTEXT.equals(exception.getContext());
-            String hint = "while scanning an alias".equals(exception.getContext())
-                    ? "; a value that begins with `*` needs quotes"
-                    : "";
-            findings.addError(place, KeyPath.of(), (isLimit ? "" : "is not YAML: ") + exception.getProblem() + hint);
+            ReasonKind kind = "while scanning an alias".equals(exception.getContext())
+                    ? ComposeText.NOT_YAML_AT_ALIAS
+                    : ComposeText.NOT_YAML;
+            findings.addError(
+                    place, KeyPath.of(), isLimit ? exception.getProblem() : kind.format(exception.getProblem()));
         } catch (YamlEngineException exception) {
-            findings.addError(new Place(file, 1, 1), KeyPath.of(), "is not YAML: " + exception.getMessage());
+            findings.addError(new Place(file, 1, 1), KeyPath.of(), ComposeText.NOT_YAML.format(exception.getMessage()));
         }
         return List.of();
     }
@@ -104,7 +108,7 @@ final class YamlDocuments {
                 if (part.tree() instanceof Mapping mapping) {
                     documents.add(new Document(mapping, part.resetPaths()));
                 } else if (!(part.tree() instanceof Scalar scalar && scalar.isNull())) {
-                    findings.addError(part.tree().place(), KeyPath.of(), "must begin with a key, such as `services:`");
+                    findings.addError(part.tree().place(), KeyPath.of(), ComposeText.MUST_BEGIN_WITH_KEY.format());
                 }
             }
         }
@@ -115,7 +119,7 @@ final class YamlDocuments {
     private void countValues(Event event, long count) {
         remainingValues -= count;
         if (remainingValues < 0) {
-            throw failure(event, "the file is too large for the page: use `panal stack deploy`");
+            throw failure(event, EditorText.YAML_TOO_LARGE_FOR_PAGE.format());
         }
     }
 
@@ -126,22 +130,21 @@ final class YamlDocuments {
             if (anchored == null) {
                 throw failure(
                         event,
-                        "there is no anchor `&%s` before this"
-                                .formatted(alias.getAlias().getValue()));
+                        ComposeText.NO_SUCH_ANCHOR.format(alias.getAlias().getValue()));
             }
             countValues(event, anchored.valueCount());
             return anchored;
         }
         countValues(event, 1);
         if (++depth > NESTING_DEPTH_MAX) {
-            throw failure(event, "values are nested deeper than %d levels".formatted(NESTING_DEPTH_MAX));
+            throw failure(event, ComposeText.VALUES_TOO_DEEP.format(NESTING_DEPTH_MAX));
         }
         ParsedNode part = event instanceof ScalarEvent scalar
                 ? parseScalar(scalar)
                 : parseCollection((CollectionStartEvent) event);
         depth--;
         if (part.valueCount() > VALUES_MAX) {
-            throw failure(event, "there are more than %,d values, with aliases written out".formatted(VALUES_MAX));
+            throw failure(event, ComposeText.TOO_MANY_VALUES.format("%,d".formatted(VALUES_MAX)));
         }
         if (event instanceof NodeEvent node) {
             node.getAnchor().ifPresent(anchor -> anchors.put(anchor.getValue(), part));
@@ -174,8 +177,7 @@ final class YamlDocuments {
         for (Event event = events.next(); event.getEventId() != Event.ID.SequenceEnd; event = events.next()) {
             ParsedNode item = parseNode(event);
             if (!item.mergeTag().isEmpty() || !item.resetPaths().isEmpty()) {
-                findings.addError(
-                        place(event), KeyPath.of(), "`!reset` and `!override` only work at keys, not inside a list");
+                findings.addError(place(event), KeyPath.of(), ComposeText.TAG_IN_LIST.format());
             }
             items.add(item.tree());
             values += item.valueCount();
@@ -193,7 +195,7 @@ final class YamlDocuments {
         for (Event event = events.next(); event.getEventId() != Event.ID.MappingEnd; event = events.next()) {
             Place place = place(event);
             if (!(parseNode(event).tree() instanceof Scalar key)) {
-                throw failure(event, "a key must be a text");
+                throw failure(event, ComposeText.KEY_MUST_BE_TEXT.format());
             }
             ParsedNode value = parseNode(events.next());
             values += value.valueCount();
@@ -204,8 +206,7 @@ final class YamlDocuments {
             }
             if (entries.containsKey(key.text())) {
                 int first = entries.get(key.text()).place().line();
-                findings.addError(
-                        place, KeyPath.of(), "the key `%s` already exists in line %d".formatted(key.text(), first));
+                findings.addError(place, KeyPath.of(), ComposeText.DUPLICATE_KEY.format(key.text(), first));
             }
             value.resetPaths().forEach(below -> resetPaths.add(prependKey(key.text(), below)));
             if (!value.mergeTag().isEmpty()) {
@@ -226,7 +227,7 @@ final class YamlDocuments {
             case Mapping mapping -> mapping.entries().forEach(inherited::putIfAbsent);
             case Sequence sequence -> sequence.items().forEach(item -> applyMergeKey(item, inherited));
             case Scalar scalar ->
-                findings.addError(scalar.place(), KeyPath.of(), "`<<` needs a mapping, or a list of mappings");
+                findings.addError(scalar.place(), KeyPath.of(), ComposeText.MERGE_NEEDS_MAPPING.format());
         }
     }
 
@@ -237,8 +238,7 @@ final class YamlDocuments {
             return name;
         }
         if (!name.isEmpty() && !name.equals("!") && !name.startsWith("tag:yaml.org,2002:")) {
-            findings.addError(
-                    place(event), KeyPath.of(), "the tag `%s` is unknown; use `!reset` or `!override`".formatted(name));
+            findings.addError(place(event), KeyPath.of(), ComposeText.UNKNOWN_TAG.format(name));
         }
         return "";
     }

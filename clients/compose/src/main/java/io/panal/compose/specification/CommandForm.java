@@ -1,5 +1,6 @@
 package io.panal.compose.specification;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.api.text.ShellWords;
 import io.panal.compose.specification.ShortForm.Reporter;
 import io.panal.compose.tree.Scalar;
@@ -21,7 +22,7 @@ final class CommandForm {
         }
         Optional<List<String>> words = ShellWords.split(line.text());
         if (words.isEmpty()) {
-            reporter.error(line.place(), "has a quote that is not closed");
+            reporter.error(line.place(), ComposeText.OPEN_QUOTE.format());
         }
         return words.map(all -> new Sequence(
                 line.place(),

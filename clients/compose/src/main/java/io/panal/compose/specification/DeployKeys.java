@@ -13,6 +13,7 @@ import static io.panal.compose.specification.Shapes.section;
 import static io.panal.compose.specification.SpecificationKey.key;
 import static io.panal.compose.specification.SpecificationKey.requiredKey;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.compose.specification.KeyShape.Section;
 import io.panal.compose.tree.Scalar;
 import io.panal.compose.tree.Tree;
@@ -82,7 +83,7 @@ final class DeployKeys {
             return Optional.of(input);
         }
         String condition = scalar.text().equals("no") ? "none" : "any";
-        reporter.warn(scalar.place(), "`%s` counts as `%s`".formatted(scalar.text(), condition));
+        reporter.warn(scalar.place(), ComposeText.COUNTS_AS.format(scalar.text(), condition));
         return Optional.of(Scalar.ofString(scalar.place(), condition));
     }
 

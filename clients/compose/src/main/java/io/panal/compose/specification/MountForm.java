@@ -1,5 +1,6 @@
 package io.panal.compose.specification;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.compose.specification.ShortForm.Reporter;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Scalar;
@@ -28,7 +29,7 @@ final class MountForm {
         String source = parts.size() > 1 ? parts.getFirst() : "";
         String target = parts.get(parts.size() > 1 ? 1 : 0);
         if (parts.size() > 3 || !target.startsWith("/") || (parts.size() > 1 && source.isEmpty())) {
-            reporter.error(scalar.place(), "must be `SOURCE:TARGET:OPTIONS` with a target that begins with `/`");
+            reporter.error(scalar.place(), ComposeText.NEEDS_MOUNT_FORM.format());
             return Optional.empty();
         }
         boolean isPath = !source.isEmpty() && "/.~".indexOf(source.charAt(0)) >= 0;
@@ -43,10 +44,7 @@ final class MountForm {
         for (String option : parts.size() > 2 ? parts.get(2).split(",", -1) : new String[0]) {
             Optional<Mapping> more = withOption(mount, option, scalar);
             if (more.isEmpty()) {
-                reporter.warn(
-                        scalar.place(),
-                        "`%s` is not an option of volumes, and has no effect: remove it, or write `ro` or `rw`"
-                                .formatted(option));
+                reporter.warn(scalar.place(), ComposeText.UNKNOWN_MOUNT_OPTION.format(option));
             }
             mount = more.orElse(mount);
         }
@@ -79,7 +77,7 @@ final class MountForm {
         }
         List<String> parts = List.of(scalar.text().split(":", -1));
         if (parts.size() > 3 || parts.getFirst().isEmpty()) {
-            reporter.error(scalar.place(), "must be `SOURCE:TARGET:PERMISSIONS`");
+            reporter.error(scalar.place(), ComposeText.NEEDS_DEVICE_FORM.format());
             return Optional.empty();
         }
         Mapping device = Mapping.of("source", scalarAt(scalar, parts.getFirst()));

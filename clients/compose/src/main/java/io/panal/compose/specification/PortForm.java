@@ -1,5 +1,6 @@
 package io.panal.compose.specification;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.compose.specification.ShortForm.Reporter;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Scalar;
@@ -69,14 +70,12 @@ final class PortForm {
         Optional<Range> publishedRange = published.isEmpty() ? target : Range.of(published);
         if (target.isEmpty() || publishedRange.isEmpty()) {
             String wrong = target.isEmpty() ? ports.substring(colon + 1) : published;
-            reporter.error(input.place(), "`%s` is not a port from 0 to 65535".formatted(wrong));
+            reporter.error(input.place(), ComposeText.NO_PORT_NUMBER.format(wrong));
             return List.of();
         }
         if (target.get().length() != publishedRange.get().length()
                 && target.get().length() > 1) {
-            reporter.error(
-                    input.place(),
-                    "the ranges `%s` and `%s` differ in length".formatted(published, ports.substring(colon + 1)));
+            reporter.error(input.place(), ComposeText.RANGES_DIFFER.format(published, ports.substring(colon + 1)));
             return List.of();
         }
         Mapping port = Mapping.empty(input.place());

@@ -1,5 +1,6 @@
 package io.panal.compose.specification;
 
+import io.panal.api.reason.ComposeText;
 import io.panal.compose.specification.KeyShape.Section;
 import io.panal.compose.specification.ShortForm.Expander;
 import io.panal.compose.specification.ShortForm.Reporter;
@@ -109,7 +110,7 @@ final class ShortForms {
         if (item instanceof Scalar scalar && !scalar.isNull()) {
             return Optional.of(scalar.text());
         }
-        complaint.error(item.place(), "must be a text");
+        complaint.error(item.place(), ComposeText.MUST_BE.format(ComposeText.A_TEXT.format()));
         return Optional.empty();
     }
 
@@ -126,8 +127,7 @@ final class ShortForms {
         SequencedMap<String, Mapping.Entry> pairs = new LinkedHashMap<>();
         for (Tree item : sequence.items()) {
             if (item instanceof Mapping) {
-                complaint.error(
-                        item.place(), "must be a text: write `- NAME=VALUE`, or `NAME: VALUE` without the hyphen");
+                complaint.error(item.place(), ComposeText.NEEDS_ASSIGNMENT.format());
                 return Optional.empty();
             }
             Optional<String> text = requireString(item, complaint);
@@ -167,7 +167,7 @@ final class ShortForms {
             String text = requireString(item, complaint).orElse("");
             int end = text.indexOf('=') < 0 ? text.indexOf(':') : text.indexOf('=');
             if (end < 1) {
-                complaint.error(item.place(), "must be a name and its address, as in `db=10.0.0.1`");
+                complaint.error(item.place(), ComposeText.NEEDS_HOST_AND_ADDRESS.format());
                 return Optional.empty();
             }
             hosts.add(Scalar.ofString(

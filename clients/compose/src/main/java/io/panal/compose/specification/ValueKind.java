@@ -1,42 +1,47 @@
 package io.panal.compose.specification;
 
+import io.panal.api.reason.ComposeText;
+import io.panal.api.reason.LabelText;
+import io.panal.api.reason.ReasonKind;
+
 /// The type of a scalar in a compose file, which determines how the scalar is validated and normalized.
 public enum ValueKind {
     /// A string, where an empty string counts as a missing key.
-    TEXT("a text"),
+    TEXT(ComposeText.A_TEXT),
     /// A string that may be empty, such as the inline content of a config.
-    CONTENT("a text"),
+    CONTENT(ComposeText.A_TEXT),
     /// An environment variable's value, where null takes the value from the client's environment.
-    VARIABLE("a text, or nothing for the value from the environment"),
-    BOOLEAN("`true` or `false`"),
-    INTEGER("a whole number"),
+    VARIABLE(ComposeText.A_TEXT_OR_NOTHING),
+    BOOLEAN(ComposeText.A_BOOLEAN),
+    INTEGER(LabelText.VALUE_NUMBER),
     /// A number of devices, where `all` is normalized to -1.
-    COUNT("a whole number or `all`"),
-    DECIMAL("a number, as in `0.5`"),
+    COUNT(ComposeText.A_COUNT),
+    DECIMAL(ComposeText.A_DECIMAL),
     /// A size with an optional unit, normalized to bytes.
-    BYTES("a size, as in `64m`"),
-    DURATION("a time with its unit, as in `1m30s`"),
+    BYTES(ComposeText.A_SIZE),
+    DURATION(ComposeText.A_TIME_WITH_UNIT),
     /// Unix file permissions, normalized to octal.
-    MODE("permissions in octal, as in `0440`"),
-    PORT("a port from 0 to 65535"),
+    MODE(ComposeText.OCTAL_PERMISSIONS),
+    PORT(ComposeText.A_PORT_OR_ZERO),
     /// A single port number or a port range.
-    PORTS("a port, or a range as in `8080-8090`"),
+    PORTS(ComposeText.A_PORT_OR_RANGE),
     /// A container's name.
-    NAME("a name of two or more letters, digits, `_`, `.` and `-`"),
+    NAME(ComposeText.A_LONGER_NAME),
     /// A file path, which the parser makes absolute.
-    PATH("a path, from the folder of the project"),
+    PATH(ComposeText.A_PROJECT_PATH),
     /// A build context: a local path, or a remote address such as a Git URL.
-    SOURCE("a path or an address");
+    SOURCE(ComposeText.A_PATH_OR_ADDRESS);
 
     /// The valid values in words, for error messages.
-    private final String description;
+    @SuppressWarnings("ImmutableEnumChecker") // a constant of an enum
+    private final ReasonKind description;
 
-    ValueKind(String description) {
+    ValueKind(ReasonKind description) {
         this.description = description;
     }
 
     /// Returns a description of the valid values, for error messages such as "must be a whole number".
     public String description() {
-        return description;
+        return description.format();
     }
 }

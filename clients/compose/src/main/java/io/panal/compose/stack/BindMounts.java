@@ -6,6 +6,8 @@ import io.panal.api.model.ContainerSpec.Mount;
 import io.panal.api.model.ContainerSpec.Mount.BindOptions;
 import io.panal.api.model.ContainerSpec.SecretReference;
 import io.panal.api.model.Node;
+import io.panal.api.reason.ComposeText;
+import io.panal.api.reason.PlanText;
 import io.panal.api.request.Constraint;
 import io.panal.api.text.Sizes;
 import io.panal.api.volume.SystemPaths;
@@ -84,10 +86,11 @@ final class BindMounts {
         if (isCreatedAndWritable && !isOnOneNode && !isGlobal() && !SystemPaths.isSystemPath(source(mount))) {
             mount.warn(
                     "source",
-                    "each node has its own %s, unless it lies on a share, and a node without it %s: use a named volume, or a constraint such as node.hostname==NAME"
-                            .formatted(
-                                    source(mount),
-                                    isExplicit ? "starts the task with an empty directory" : "rejects the task"));
+                    PlanText.EACH_NODE_HAS_OWN_PATH.format(
+                            source(mount),
+                            isExplicit
+                                    ? PlanText.STARTS_WITH_EMPTY_DIRECTORY.format()
+                                    : PlanText.REJECTS_THE_TASK.format()));
         }
         return toBindMount(mount, (createsHostPath(mount) && isExplicit) || (isCreatedAndWritable && isOnOneNode));
     }
@@ -101,21 +104,19 @@ final class BindMounts {
     /// @return the reason why copying is impossible; empty on success
     private Optional<CopyFailure> tryCopy(ProjectPart mount) {
         if (!mount.isTrue("read_only")) {
-            return Optional.of(new CopyFailure(
-                    "it is mounted without `:ro`", "add `:ro` if the service only reads it, or use a named volume"));
+            return Optional.of(new CopyFailure(PlanText.MOUNTED_WRITABLE.format(), PlanText.ADD_READ_ONLY.format()));
         }
         Optional<ProjectPart> writer = findOverlappingWritableMount(mount);
         if (writer.isPresent()) {
             return Optional.of(new CopyFailure(
-                    writer.get().path() + " can write there", "add `:ro` there too, or use a named volume in both"));
+                    PlanText.OTHER_MOUNT_WRITES.format(writer.get().path()), PlanText.ADD_READ_ONLY_THERE.format()));
         }
         Files found = project.client().readFiles(source(mount), Contents.CONFIG_BYTES_LIMIT);
         Optional<String> reason = switch (found) {
             case Files.NotCopyable(String unfit) -> Optional.of(unfit);
             case Files.Whole(PackedFiles files) -> addCopy(mount, files);
         };
-        return reason.map(
-                text -> new CopyFailure(text, "mount less, or put the files into the image or a named volume"));
+        return reason.map(text -> new CopyFailure(text, PlanText.MOUNT_LESS.format()));
     }
 
     /// Replaces a bind mount with a config or secret that contains a copy of the mounted files. Fails if the files
@@ -127,17 +128,15 @@ final class BindMounts {
         int limit = isSecret ? Contents.SECRET_BYTES_LIMIT : Contents.CONFIG_BYTES_LIMIT;
         if (CopiedFiles.content(files).length >= limit) {
             return Optional.of(
-                    "it %sis larger than %s".formatted(isSecret ? "has private files and " : "", Sizes.binary(limit)));
+                    (isSecret ? PlanText.PRIVATE_AND_LARGER_THAN : PlanText.LARGER_THAN).format(Sizes.binary(limit)));
         }
         if (files.root().kind() == PackedFiles.Kind.DIRECTORY && files.entries().size() == 1) {
-            mount.warn("source", "the directory is empty, and tasks see new files only after a deployment");
+            mount.warn("source", PlanText.DIRECTORY_IS_EMPTY.format());
         }
         if (files.entries().stream()
                         .anyMatch(entry -> SopsFormat.of(entry.content()).isPresent())
                 && !Contents.staysEncrypted(mount)) {
-            mount.warn(
-                    "source",
-                    "a mount does not decrypt what sops has encrypted: make it a secret; " + SopsFormat.HOW_TO_KEEP);
+            mount.warn("source", PlanText.MOUNT_DOES_NOT_DECRYPT.format() + "; " + ComposeText.KEEP_ENCRYPTED.format());
         }
         copies.add(project.copies().add(serviceName, mount, files, project));
         return Optional.empty();
@@ -170,23 +169,24 @@ final class BindMounts {
     /// Only warns if the service's own constraints exclude that node. Reports an error if no node has the files,
     /// or if the node cannot run all tasks.
     private void pinToNode(ProjectPart mount, CopyFailure obstacle) {
-        String cause =
-                "%s cannot be copied to the nodes, because %s".formatted(relativeSource(mount), obstacle.reason());
-        String advice = "%s; for a path that the nodes have, write an absolute one".formatted(obstacle.advice());
+        String path = relativeSource(mount);
         switch (project.client().findSharingNode(source(mount))) {
             case Sharing.NotChecked _ ->
-                mount.warn("source", cause + ": the stack can be deployed only on a node that has this path");
+                mount.warn("source", PlanText.UNCOPIED_AND_UNCHECKED.format(path, obstacle.reason()));
             case Sharing.None(String reason) ->
                 findRelativeWriter(mount)
                         .ifPresentOrElse(
                                 writer -> replacements.add(new MountReplacements.Refusal(mount, writer, reason)),
-                                () -> mount.reportError("source", "%s, and %s: %s".formatted(cause, reason, advice)));
+                                () -> mount.reportError(
+                                        "source",
+                                        PlanText.UNCOPIED_AND_UNSHARED.format(
+                                                path, obstacle.reason(), reason, obstacle.advice())));
             case Sharing.WithNode shared
             when !Constraint.allMatch(constraints(), shared.node()) -> {
                 mount.warn(
                         "source",
-                        "%s, and the service's constraints exclude node %s, so a node that lacks %s rejects the task: %s"
-                                .formatted(cause, shared.node().hostname(), source(mount), obstacle.advice()));
+                        PlanText.UNCOPIED_AND_EXCLUDED.format(
+                                path, obstacle.reason(), shared.node().hostname(), source(mount), obstacle.advice()));
                 recordPin(mount, Optional.empty());
             }
             case Sharing.WithNode with -> {
@@ -194,9 +194,12 @@ final class BindMounts {
                 findPlacementConflict(with)
                         .ifPresent(reason -> mount.reportError(
                                 "source",
-                                "%s, and only node %s has it, but %s: %s".formatted(cause, node, reason, advice)));
-                String empty = project.client().exists(source(mount)) ? "" : "; it is new and starts empty";
-                mount.warn("source", "%s runs only on node %s: %s%s".formatted(serviceName, node, cause, empty));
+                                PlanText.UNCOPIED_AND_MISPLACED.format(
+                                        path, obstacle.reason(), node, reason, obstacle.advice())));
+                String empty = project.client().exists(source(mount)) ? "" : "; " + PlanText.NEW_AND_EMPTY.format();
+                mount.warn(
+                        "source",
+                        PlanText.UNCOPIED_AND_PINNED.format(serviceName, node, path, obstacle.reason()) + empty);
                 project.client().findInode(source(mount)).ifPresent(inode -> inodes.put(target(mount), inode));
                 recordPin(mount, Optional.of("node.id==" + with.node().id().value()));
             }
@@ -229,14 +232,13 @@ final class BindMounts {
         long replicas =
                 deploy.number("replicas").or(() -> service.number("scale")).orElse(1L);
         if (maxPerNode > 0 && replicas > maxPerNode) {
-            return Optional.of(
-                    "`max_replicas_per_node` allows only %d of %d tasks there".formatted(maxPerNode, replicas));
+            return Optional.of(PlanText.TOO_FEW_PER_NODE.format(maxPerNode, replicas));
         }
         return shared.others().stream()
                 .filter(other -> isGlobal() && Constraint.allMatch(constraints, other))
                 .map(Node::hostname)
                 .findFirst()
-                .map(other -> "the service is global and also runs on " + other);
+                .map(other -> PlanText.GLOBAL_ELSEWHERE.format(other));
     }
 
     /// Returns the service's placement constraints from the compose file.

@@ -3,6 +3,8 @@ package io.panal.compose.stack;
 import io.panal.api.model.Config.ConfigSpec;
 import io.panal.api.model.ContainerSpec.Mount.LogDriverLike;
 import io.panal.api.model.Secret.SecretSpec;
+import io.panal.api.reason.ComposeText;
+import io.panal.api.reason.PlanText;
 import io.panal.compose.reading.FileSource;
 import io.panal.compose.reading.FileSource.Result;
 import io.panal.compose.reading.SopsFormat;
@@ -78,8 +80,7 @@ final class Contents {
                 return Base64.getEncoder().encodeToString(readValidated(part, key, limitBytes));
             }
         }
-        part.reportError(
-                "it has no content: set `file`, `environment` or `content`, or `external: true` if it exists already");
+        part.reportError(PlanText.NO_CONTENT.format());
         return "";
     }
 
@@ -87,8 +88,7 @@ final class Contents {
     /// large.
     private byte[] readValidated(ProjectPart part, String key, int limitBytes) {
         Optional<byte[]> found = readRaw(part, key, limitBytes).flatMap(stored -> decryptIfNeeded(part, key, stored));
-        found.filter(bytes -> bytes.length == 0)
-                .ifPresent(_ -> part.reportError(key, "it is empty; a swarm refuses empty configs and secrets"));
+        found.filter(bytes -> bytes.length == 0).ifPresent(_ -> part.reportError(key, PlanText.EMPTY_CONTENT.format()));
         found.filter(bytes -> bytes.length >= limitBytes)
                 .ifPresent(bytes -> part.reportError(key, tooLargeMessage(bytes.length, limitBytes)));
         return found.filter(bytes -> bytes.length < limitBytes).orElse(new byte[0]);
@@ -109,15 +109,12 @@ final class Contents {
         }
         Result plain = isOfSecrets
                 ? project.files().decrypt(stored, format.get())
-                : new Result.Unreadable("`config inspect` would show its plain text: make it a secret");
+                : new Result.Unreadable(PlanText.CONFIG_WOULD_SHOW_TEXT.format());
         if (plain instanceof Result.Unreadable(String reason)) {
-            part.reportError(key, "it is encrypted with sops, and %s; %s".formatted(reason, SopsFormat.HOW_TO_KEEP));
+            part.reportError(
+                    key, PlanText.CONTENT_ENCRYPTED.format(reason) + "; " + ComposeText.KEEP_ENCRYPTED.format());
         } else if (format.get().isParsed()) {
-            part.warn(
-                    key,
-                    ("sops has parsed it as %s, which can cut or round values: to keep each byte, encrypt the"
-                                    + " original with `--input-type binary --output-type binary`")
-                            .formatted(format.get().inputType()));
+            part.warn(key, PlanText.PARSED_BY_SOPS.format(format.get().inputType()));
         }
         return plain instanceof Result.Content(byte[] bytes) ? Optional.of(bytes) : Optional.empty();
     }
@@ -139,7 +136,7 @@ final class Contents {
         Optional<String> value =
                 Optional.ofNullable(project.sources().environment().get(name));
         if (value.isEmpty()) {
-            part.reportError("environment", "the variable %s is not set".formatted(name));
+            part.reportError("environment", PlanText.CONTENT_VARIABLE_UNSET.format(name));
         }
         return value.map(text -> text.getBytes(StandardCharsets.UTF_8));
     }
@@ -149,9 +146,9 @@ final class Contents {
         // The limit is for the plain text, which is shorter than an encrypted file.
         return switch (project.files().read(path, FileSource.FILE_BYTES_MAX)) {
             case Result.Content content -> Optional.of(content.bytes());
-            case Result.Missing _ -> reportFileError(part, "file %s does not exist".formatted(path));
+            case Result.Missing _ -> reportFileError(part, PlanText.CONTENT_FILE_MISSING.format(path));
             case Result.Unreadable unreadable ->
-                reportFileError(part, "cannot read %s: %s".formatted(path, unreadable.reason()));
+                reportFileError(part, PlanText.CONTENT_UNREADABLE.format(path, unreadable.reason()));
             case Result.TooLong tooLong -> reportFileError(part, tooLargeMessage(tooLong.bytes(), limitBytes));
         };
     }
@@ -163,6 +160,6 @@ final class Contents {
     }
 
     private static String tooLargeMessage(long bytes, int limitBytes) {
-        return "it has %d bytes; the limit is %d".formatted(bytes, limitBytes);
+        return PlanText.CONTENT_OVER_LIMIT.format(bytes, limitBytes);
     }
 }

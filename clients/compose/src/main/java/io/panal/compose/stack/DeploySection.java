@@ -8,6 +8,7 @@ import io.panal.api.model.TaskSpec.Placement;
 import io.panal.api.model.TaskSpec.Placement.Preference;
 import io.panal.api.model.TaskSpec.Placement.Spread;
 import io.panal.api.model.TaskSpec.Platform;
+import io.panal.api.reason.PlanText;
 import io.panal.api.request.Constraint;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +34,7 @@ final class DeploySection {
             case "global" -> validateGlobalMode(service, new Mode.Global());
             case "global-job" -> validateGlobalMode(service, new Mode.GlobalJob());
             case String other -> {
-                deploy.reportError(
-                        "mode", "\"%s\" is not replicated, global, replicated-job or global-job".formatted(other));
+                deploy.reportError("mode", PlanText.UNKNOWN_SERVICE_MODE.format(other));
                 yield Mode.REPLICATED_ONCE;
             }
         };
@@ -45,7 +45,7 @@ final class DeploySection {
         Optional<Long> replicas = deploy.number(REPLICAS);
         Optional<Long> scale = service.number("scale");
         if (replicas.isPresent() && scale.isPresent() && !replicas.equals(scale)) {
-            service.reportError("scale", "it differs from `deploy.replicas`: remove one of them");
+            service.reportError("scale", PlanText.DIFFERS_FROM_KEY.format("deploy.replicas"));
         }
         return replicas.or(() -> scale);
     }
@@ -54,9 +54,9 @@ final class DeploySection {
     private static Mode validateGlobalMode(ProjectPart service, Mode mode) {
         ProjectPart deploy = service.part("deploy");
         if (deploy.has(REPLICAS)) {
-            deploy.reportError(REPLICAS, "a global service has one task on each node: remove `replicas`");
+            deploy.reportError(REPLICAS, PlanText.GLOBAL_HAS_NO_COUNT.format("replicas"));
         } else if (service.has("scale")) {
-            service.reportError("scale", "a global service has one task on each node: remove `scale`");
+            service.reportError("scale", PlanText.GLOBAL_HAS_NO_COUNT.format("scale"));
         }
         return mode;
     }
@@ -67,14 +67,14 @@ final class DeploySection {
     static Optional<UpdateConfig> updateConfig(ProjectPart deploy, String key, Mode mode) {
         boolean isJob = mode instanceof Mode.ReplicatedJob || mode instanceof Mode.GlobalJob;
         if (isJob && deploy.has(key)) {
-            deploy.reportError(key, "jobs have no rolling updates: remove it");
+            deploy.reportError(key, PlanText.JOBS_HAVE_NO_UPDATES.format());
         }
         if (!deploy.has(key)) {
             return Optional.empty();
         }
         ProjectPart section = deploy.part(key);
         if (key.equals("rollback_config") && section.text("failure_action").equals(Optional.of("rollback"))) {
-            section.warn("failure_action", "a rollback is never rolled back: if it fails, it pauses");
+            section.warn("failure_action", PlanText.ROLLBACK_OF_ROLLBACK.format());
         }
         return Optional.of(new UpdateConfig(
                 section.number("parallelism").orElse(1L),
@@ -85,7 +85,7 @@ final class DeploySection {
                                 FailureAction::word)
                         .orElse(FailureAction.UNSET),
                 section.duration("monitor").filter(time -> !time.isZero()),
-                section.read("max_failure_ratio", "a number from 0 to 1", DeploySection::parseRatio)
+                section.read("max_failure_ratio", PlanText.A_RATIO.format(), DeploySection::parseRatio)
                         .orElse(0.0),
                 section.choice("order", List.of(Order.STOP_FIRST, Order.START_FIRST), Order::word)
                         .orElse(Order.UNSET)));
@@ -126,8 +126,7 @@ final class DeploySection {
                 constraints.add(Constraint.parse(text));
             } catch (Constraint.Malformed malformed) {
                 placement.reportError(
-                        "constraints",
-                        "\"%s\": %s: write it like node.role==manager".formatted(text, malformed.getMessage()));
+                        "constraints", PlanText.MALFORMED_CONSTRAINT.format(text, malformed.getMessage()));
             }
         }
         return constraints;

@@ -1,5 +1,6 @@
 package io.panal.compose.stack;
 
+import io.panal.api.reason.PlanText;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -30,7 +31,7 @@ final class DnsAliases {
                 if (services.containsKey(pair[0])) {
                     links.add(pair[0], pair[pair.length - 1], part, "links");
                 } else {
-                    part.warn("links", "the stack has no service \"%s\", so the link is ignored".formatted(pair[0]));
+                    part.warn("links", PlanText.LINK_IGNORED.format(pair[0]));
                 }
             }
         });
@@ -41,7 +42,7 @@ final class DnsAliases {
     private void add(String service, String alias, ProjectPart part, String key) {
         String owner = serviceByDnsName.putIfAbsent(alias, service);
         if (owner != null && !owner.equals(service)) {
-            part.warn(key, "service %s already has the name \"%s\", and keeps it".formatted(owner, alias));
+            part.warn(key, PlanText.ALIAS_TAKEN.format(owner, alias));
         } else if (!alias.equals(service)) {
             aliasesByService.computeIfAbsent(service, _ -> new TreeSet<>()).add(alias);
         }

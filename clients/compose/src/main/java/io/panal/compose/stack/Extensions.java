@@ -7,6 +7,7 @@ import io.panal.api.model.ServiceExtensions.Hook;
 import io.panal.api.model.ServiceExtensions.Hooks;
 import io.panal.api.model.ServiceExtensions.Missed;
 import io.panal.api.model.ServiceExtensions.Schedule;
+import io.panal.api.reason.PlanText;
 import io.panal.api.schedule.Cron;
 import io.panal.api.text.ImageNames;
 import java.util.List;
@@ -45,10 +46,9 @@ final class Extensions {
             } else if (isRequired
                     && (condition != Condition.SERVICE_STARTED
                             || project.root().part("jobs").has(name))) {
-                service.part("depends_on").reportError(name, "the stack has no service with this name");
+                service.part("depends_on").reportError(name, PlanText.NO_SERVICE_OF_THIS_NAME.format());
             } else {
-                service.part("depends_on")
-                        .warn(name, "the stack has no service with this name, so the service does not wait for it");
+                service.part("depends_on").warn(name, PlanText.NO_SERVICE_TO_WAIT_FOR.format());
             }
         });
         return dependencies;
@@ -79,7 +79,7 @@ final class Extensions {
         ProjectPart triggers = service.part("triggers");
         List<ProjectPart> schedules = triggers.parts("schedule");
         if (schedules.size() > 1) {
-            triggers.reportError("schedule", "a job can have only one schedule: create a job for each");
+            triggers.reportError("schedule", PlanText.ONE_SCHEDULE_ONLY.format());
         }
         if (schedules.isEmpty()) {
             return Optional.of(Schedule.MANUAL);

@@ -3,6 +3,7 @@ package io.panal.compose.stack;
 import io.panal.api.model.ServiceHostOptions;
 import io.panal.api.model.ServiceHostOptions.Device;
 import io.panal.api.model.ServiceHostOptions.DeviceRequest;
+import io.panal.api.reason.PlanText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +36,7 @@ final class HostOptions {
     /// Returns the service's `pid` or `ipc` mode, or an empty string if unset. Reports an error for an unsupported
     /// mode.
     private static String namespaceMode(ProjectPart service, String key, List<String> allowedModes) {
-        String expected = String.join(" or ", allowedModes)
-                + "; services cannot share it with each other: remove it, and run both programs in one service if they need it";
+        String expected = String.join(" or ", allowedModes) + "; " + PlanText.NAMESPACE_NOT_SHARED.format();
         return service.read(
                         key,
                         expected,

@@ -1,6 +1,7 @@
 package io.panal.compose.stack;
 
 import io.panal.api.codec.Codec;
+import io.panal.api.reason.PlanText;
 import io.panal.api.text.ImageNames;
 import io.panal.api.text.Sizes;
 import io.panal.api.text.StackImageNames;
@@ -21,8 +22,7 @@ final class ImageBuilds {
     /// The keys of a compose `build` section that a stack rejects.
     private static final List<String> UNSUPPORTED_KEYS = List.of("ssh", "no_cache_filter", "entitlements", "ulimits");
     /// The error for a `build` key that a stack rejects.
-    private static final String UNSUPPORTED_MESSAGE =
-            "a stack cannot build with it: set `image`, and run `docker compose build` on a manager first";
+    private static final String UNSUPPORTED_MESSAGE = PlanText.CANNOT_BUILD_WITH_KEY.format();
 
     /// Limits the secrets of one build, which travel in a header of its request.
     private static final int SECRETS_BYTES_MAX = 24 << 10;
@@ -47,8 +47,7 @@ final class ImageBuilds {
         boolean isRequested = !service.has("image") || policy.equals("build");
         Optional<String> obstacle = isRequested ? Optional.empty() : findObstacle(image, policy, section, project);
         if (obstacle.isPresent()) {
-            service.warn(
-                    "build", "the stack runs %s and does not build it, because %s".formatted(image, obstacle.get()));
+            service.warn("build", PlanText.RUNS_WITHOUT_BUILDING.format(image, obstacle.get()));
             return Optional.empty();
         }
         String tagged = ImageNames.withDefaultTag(ImageNames.familiar(image));
@@ -73,10 +72,10 @@ final class ImageBuilds {
     /// Returns why a service with `image` is not built unasked.
     private static Optional<String> findObstacle(String image, String policy, ProjectPart section, Project project) {
         if (!policy.isEmpty() && !policy.equals("never")) {
-            return Optional.of("its `pull_policy` is " + policy + ", and not `build`");
+            return Optional.of(PlanText.PULL_POLICY_IS_NOT_BUILD.format(policy));
         }
         if (ImageNames.hasDigest(image)) {
-            return Optional.of("its name has a digest");
+            return Optional.of(PlanText.NAME_HAS_DIGEST.format());
         }
         String context = section.text("context").orElse("");
         String dockerfile = findDockerfile(section, project.client());
@@ -86,7 +85,7 @@ final class ImageBuilds {
                         || project.client()
                                 .exists(dockerfile.startsWith("/") ? dockerfile : context + "/" + dockerfile));
         if (!hasFiles) {
-            return Optional.of("its Dockerfile is not on this host");
+            return Optional.of(PlanText.DOCKERFILE_ELSEWHERE.format());
         }
         boolean isSupported = UNSUPPORTED_KEYS.stream().noneMatch(section::has)
                 && !section.isTrue("privileged")
@@ -94,7 +93,7 @@ final class ImageBuilds {
         // A pipeline that only deploys may lack the build's secrets.
         return isSupported && !section.has("secrets")
                 ? Optional.empty()
-                : Optional.of("its build needs more than its files: build it first, or set `pull_policy: build`");
+                : Optional.of(PlanText.BUILD_NEEDS_MORE.format());
     }
 
     /// Returns the Dockerfile's name. Like Docker, takes `dockerfile` if there is no `Dockerfile`.
@@ -114,11 +113,11 @@ final class ImageBuilds {
         contexts.forEach((name, source) -> {
             ProjectPart all = section.part("additional_contexts");
             if (source.startsWith("/") && !project.client().exists(source)) {
-                all.reportError(name, "%s does not exist: correct the path".formatted(source));
+                all.reportError(name, PlanText.CONTEXT_MISSING.format(source));
             } else if (!source.startsWith("/")
                     && !source.startsWith(ImageBuild.Extras.SERVICE)
                     && !source.startsWith(ImageBuild.Extras.IMAGE)) {
-                all.reportError(name, "a stack takes a directory, `service:NAME` or `docker-image://NAME`");
+                all.reportError(name, PlanText.UNKNOWN_CONTEXT_FORM.format());
             }
         });
         return contexts;
@@ -131,17 +130,14 @@ final class ImageBuilds {
             String source = reference.text("source").orElse("");
             ProjectPart definition = project.root().partsByName("secrets").get(source);
             if (definition == null || ProjectObjects.isExternal(definition)) {
-                reference.reportError(
-                        "source",
-                        "a build needs the content of \"%s\": give it `file` or `environment` in the top-level `secrets`"
-                                .formatted(source));
+                reference.reportError("source", PlanText.BUILD_SECRET_WITHOUT_CONTENT.format(source));
             } else {
                 String id = reference.text("target").orElse(source).replaceFirst("^/run/secrets/", "");
                 secrets.put(id, Contents.readSecret(definition, project, SECRETS_BYTES_MAX));
             }
         }
         if (secrets.values().stream().mapToLong(data -> data.length() / 4L * 3).sum() > SECRETS_BYTES_MAX) {
-            section.reportError("secrets", "together they may have %s".formatted(Sizes.binary(SECRETS_BYTES_MAX)));
+            section.reportError("secrets", PlanText.BUILD_SECRETS_TOO_LARGE.format(Sizes.binary(SECRETS_BYTES_MAX)));
         }
         return secrets;
     }
@@ -150,13 +146,13 @@ final class ImageBuilds {
     private static void checkKeys(ProjectPart section) {
         IGNORED_KEYS.stream()
                 .filter(section::has)
-                .forEach(key -> section.warn(key, "it has no effect on the build of a stack"));
+                .forEach(key -> section.warn(key, PlanText.NO_EFFECT_ON_BUILD.format()));
         UNSUPPORTED_KEYS.stream().filter(section::has).forEach(key -> section.reportError(key, UNSUPPORTED_MESSAGE));
         if (section.isTrue("privileged")) {
             section.reportError("privileged", UNSUPPORTED_MESSAGE);
         }
         if (section.texts("platforms").size() > 1) {
-            section.reportError("platforms", "a stack builds for one platform: name only that of the nodes");
+            section.reportError("platforms", PlanText.ONE_PLATFORM_ONLY.format());
         }
     }
 
@@ -164,13 +160,11 @@ final class ImageBuilds {
     private static void checkFiles(ImageBuild build, ProjectPart section, ClientHost client) {
         if (build.isRemote()) {
             build.inline()
-                    .ifPresent(_ -> section.reportError("dockerfile_inline", "it needs a `context` on this host"));
+                    .ifPresent(_ -> section.reportError("dockerfile_inline", PlanText.NEEDS_LOCAL_CONTEXT.format()));
         } else if (!client.exists(build.context())) {
-            section.reportError("context", "%s does not exist: correct the path".formatted(build.context()));
+            section.reportError("context", PlanText.CONTEXT_MISSING.format(build.context()));
         } else if (build.inline().isEmpty() && !client.exists(build.dockerfilePath())) {
-            section.reportError(
-                    "dockerfile",
-                    "%s does not exist: create it, or correct the path".formatted(build.dockerfilePath()));
+            section.reportError("dockerfile", PlanText.SOURCE_MISSING.format(build.dockerfilePath()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.panal.compose.stack;
 
+import io.panal.api.reason.PlanText;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Problem;
 import io.panal.compose.tree.Scalar;
@@ -46,10 +47,7 @@ final class KeyChecks {
                         checkEntry(entry, Treatments.childPath(tablePath, name), below);
                     } else if (name.matches("(?i)x-panal([.].*)?")
                             || (name.startsWith("x-panal-") && !path.isEmpty() && !isPlatformKey(tablePath, name))) {
-                        findings.addWarning(new Problem(
-                                entry.place(),
-                                below,
-                                "Panal does not read it: its settings are the labels io.panal.*"));
+                        findings.addWarning(new Problem(entry.place(), below, PlanText.EXTENSION_NOT_READ.format()));
                     }
                 });
         }
@@ -71,7 +69,7 @@ final class KeyChecks {
         if (Treatments.hasNestedKeys(key)) {
             checkTree(entry.value(), key, path);
         } else if (treatment.isEmpty()) {
-            findings.addError(new Problem(entry.place(), path, "unknown key"));
+            findings.addError(new Problem(entry.place(), path, PlanText.UNKNOWN_COMPOSE_KEY.format()));
         }
     }
 

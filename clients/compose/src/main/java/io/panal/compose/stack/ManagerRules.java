@@ -7,6 +7,7 @@ import io.panal.api.model.LabelErrors;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.PlanText;
 import io.panal.api.request.ServiceRules;
 import io.panal.api.setting.LabelError;
 import java.util.ArrayList;
@@ -52,8 +53,8 @@ final class ManagerRules {
             uses.add(use);
             Optional<LabelError> error = LabelErrors.findConflict(uses);
             if (error.isPresent()) {
-                return Optional.of(error.get().message()
-                        + ", together with another mount: write a volume's labels once, in the top-level `volumes`");
+                return Optional.of(
+                        PlanText.LABELS_OF_TWO_MOUNTS.format(error.get().message()));
             }
         }
         return Optional.empty();

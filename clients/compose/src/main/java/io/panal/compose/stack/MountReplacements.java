@@ -1,6 +1,7 @@
 package io.panal.compose.stack;
 
 import io.panal.api.codec.PackedFiles;
+import io.panal.api.reason.PlanText;
 import io.panal.compose.stack.ClientHost.Files;
 import io.panal.compose.tree.Place;
 import io.panal.compose.tree.Problem;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// Refuses the relative bind mounts whose source is missing, or is writable and on no node, and says what to do.
@@ -61,9 +63,7 @@ final class MountReplacements {
                 missing.stream().map(BindMounts::source).distinct().sorted().toList();
         if (missing.size() <= MISSING_ERRORS_MAX) {
             for (ProjectPart mount : missing) {
-                mount.reportError(
-                        "source",
-                        "%s does not exist: create it, or correct the path".formatted(BindMounts.source(mount)));
+                mount.reportError("source", PlanText.SOURCE_MISSING.format(BindMounts.source(mount)));
             }
             return;
         }
@@ -72,10 +72,7 @@ final class MountReplacements {
                 .map(path -> quote(path.substring(parent.length())))
                 .collect(Collectors.joining(" "));
         missing.getFirst()
-                .reportError(
-                        "source",
-                        "the sources of this and %d more mounts do not exist: correct the paths, or create them as directories with `(cd %s && mkdir -p -- %s)`"
-                                .formatted(missing.size() - 1, quote(parent), names));
+                .reportError("source", PlanText.SOURCES_MISSING.format(missing.size() - 1, quote(parent), names));
     }
 
     /// Returns the deepest existing directory above two absolute paths, with a slash at its end.
@@ -104,17 +101,15 @@ final class MountReplacements {
             if (mount.isTrue("read_only")) {
                 adviseReader(mount, refusal.writer()).ifPresent(advice -> mount.reportError("source", advice));
             } else if (refusal.reason().equals(explained)) {
-                mount.reportError("source", "it is writable too: " + adviseWriter(mount));
+                mount.reportError("source", PlanText.WRITABLE_TOO.format(adviseWriter(mount)));
             } else {
                 explained = refusal.reason();
-                mount.reportError(
-                        "source", "%s is writable, and %s: %s".formatted(source, explained, adviseWriter(mount)));
+                mount.reportError("source", PlanText.SOURCE_IS_WRITABLE.format(source, explained, adviseWriter(mount)));
             }
         }
         if (!volumes.isEmpty()) {
             String keys = volumes.values().stream().map("`%s:`"::formatted).collect(Collectors.joining(", "));
-            String advice = "add " + keys + " below the top-level `volumes`. A volume starts without this host's files;"
-                    + " to mount a directory of the nodes, write its absolute path instead";
+            String advice = PlanText.ADD_VOLUME_KEYS.format(keys);
             Place place = project.root().has("volumes")
                     ? project.root().place("volumes")
                     : refusals.getLast().mount().place("source");
@@ -125,18 +120,18 @@ final class MountReplacements {
     /// Says what to write instead of a writable mount: a read-only one, or a named volume for data.
     private String adviseWriter(ProjectPart mount) {
         if (!project.client().exists(BindMounts.source(mount))) {
-            return "write " + proposeVolume(mount);
+            return proposeVolume(mount, PlanText.WRITE_MOUNT::format);
         }
         String path = BindMounts.relativeSource(mount);
-        String readOnly = "`%s:%s:ro`"
-                .formatted(path.matches("(\\.\\.?|~)(/.*)?") ? path : "./" + path, BindMounts.target(mount));
+        String readOnly =
+                "%s:%s:ro".formatted(path.matches("(\\.\\.?|~)(/.*)?") ? path : "./" + path, BindMounts.target(mount));
         return switch (readSource(mount)) {
-            case Files.Whole(PackedFiles files) when isFile(files) -> "write " + readOnly;
-            case Files.Whole(PackedFiles files) when files.entries().size() == 1 -> "write " + proposeVolume(mount);
+            case Files.Whole(PackedFiles files) when isFile(files) -> PlanText.WRITE_MOUNT.format(readOnly);
+            case Files.Whole(PackedFiles files)
+            when files.entries().size() == 1 -> proposeVolume(mount, PlanText.WRITE_MOUNT::format);
             case Files.Whole _ ->
-                "write %s if the service only reads it, or else %s".formatted(readOnly, proposeVolume(mount));
-            case Files.NotCopyable _ ->
-                "remove the mount if the image has these files, or write " + proposeVolume(mount);
+                proposeVolume(mount, volume -> PlanText.WRITE_READ_ONLY_OR_VOLUME.format(readOnly, volume));
+            case Files.NotCopyable _ -> proposeVolume(mount, PlanText.REMOVE_MOUNT_OR_WRITE::format);
         };
     }
 
@@ -151,32 +146,32 @@ final class MountReplacements {
         String volume = nameVolume(BindMounts.source(writer));
         String target = BindMounts.target(mount);
         if (BindMounts.source(mount).equals(BindMounts.source(writer))) {
-            return Optional.of("%s can write there: if that mount gets a volume, write `%s:%s:ro`"
-                    .formatted(writer.path(), volume, target));
+            return Optional.of(PlanText.OTHER_MOUNT_MAY_GET_VOLUME.format(writer.path(), volume, target));
         }
         String subpath =
                 BindMounts.source(mount).substring(BindMounts.source(writer).length() + 1);
         // A task fails while its subpath is missing, so a subpath helps only if a service creates it.
-        return Optional.of(
-                "it lies in a writable mount: %s it, unless a service creates %s: then write `{type: volume, source: %s, target: %s, read_only: true, volume: {subpath: %s}}`"
-                        .formatted(
-                                project.client().exists(BindMounts.source(mount)) ? "keep" : "remove",
-                                subpath,
-                                volume,
-                                target,
-                                subpath));
+        return Optional.of((project.client().exists(BindMounts.source(mount))
+                        ? PlanText.KEEP_NESTED_MOUNT
+                        : PlanText.REMOVE_NESTED_MOUNT)
+                .format(
+                        subpath,
+                        "{type: volume, source: %s, target: %s, read_only: true, volume: {subpath: %s}}"
+                                .formatted(volume, target, subpath)));
     }
 
-    /// Returns the mount of a named volume that replaces a writable mount, and names a mount of a parent directory
+    /// Advises the mount of a named volume in place of a writable mount, and names a mount of a parent directory
     /// that will no longer show the files.
-    private String proposeVolume(ProjectPart mount) {
+    ///
+    /// @param advice makes the sentence from the proposed mount
+    private String proposeVolume(ProjectPart mount, UnaryOperator<String> advice) {
         String source = BindMounts.source(mount);
-        String line = "`%s:%s`".formatted(nameVolume(source), BindMounts.target(mount));
+        String line = advice.apply(nameVolume(source) + ":" + BindMounts.target(mount));
         return refusals.stream()
                 .map(Refusal::writer)
                 .filter(parent -> source.startsWith(BindMounts.source(parent) + "/"))
                 .findFirst()
-                .map(parent -> "%s, whose files %s will not see".formatted(line, parent.path()))
+                .map(parent -> PlanText.HIDDEN_FROM_PARENT.format(line, parent.path()))
                 .orElse(line);
     }
 

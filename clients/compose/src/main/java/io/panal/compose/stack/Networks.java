@@ -5,6 +5,7 @@ import io.panal.api.model.Network.NetworkSpec;
 import io.panal.api.model.Network.Subnet;
 import io.panal.api.model.OptionKeys;
 import io.panal.api.model.TaskSpec.NetworkTarget;
+import io.panal.api.reason.PlanText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,8 +31,7 @@ final class Networks {
                     && keys.stream()
                             .anyMatch(other -> !other.equals(key)
                                     && networks.fullName(other).equals(networks.fullName(key)))) {
-                networks.definition(key)
-                        .reportError("another network would have the same name in the swarm: rename one");
+                networks.definition(key).reportError(PlanText.NETWORK_NAME_TAKEN.format());
             }
         }
         return keys.stream()
@@ -71,16 +71,11 @@ final class Networks {
         return switch (driver) {
             case "", "default", OVERLAY -> OVERLAY;
             case "bridge" -> {
-                part.warn(
-                        "driver",
-                        "the stack uses an overlay instead, because a bridge connects containers of one host only");
+                part.warn("driver", PlanText.OVERLAY_FOR_BRIDGE.format());
                 yield OVERLAY;
             }
             default -> {
-                part.reportError(
-                        "driver",
-                        "a stack can only create overlays: create the %s network with `docker network create --scope swarm`, and set `external: true`"
-                                .formatted(driver));
+                part.reportError("driver", PlanText.ONLY_OVERLAYS.format(driver));
                 yield driver;
             }
         };
@@ -132,9 +127,7 @@ final class Networks {
 
     /// Returns the error for a `network_mode` that swarm services cannot use.
     private static String unsupportedModeMessage(String mode) {
-        return mode.equals(NONE)
-                ? "services always have a network: use a network with `internal: true`"
-                : "services cannot share the network of another container: connect both to the same network, and use their names";
+        return mode.equals(NONE) ? PlanText.ALWAYS_A_NETWORK.format() : PlanText.NETWORK_OF_CONTAINER.format();
     }
 
     /// Builds a service's attachment to one network, with the DNS aliases.

@@ -9,6 +9,7 @@ import io.panal.api.model.ServiceSpec.EndpointSpec;
 import io.panal.api.model.ServiceSpec.Mode;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TaskSpec.LogDriver;
+import io.panal.api.reason.PlanText;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -64,12 +65,12 @@ final class PlannedServices {
         SequencedMap<String, ProjectPart> triggered = new LinkedHashMap<>();
         root.partsByName("jobs").forEach((name, part) -> {
             if (root.part("services").has(name)) {
-                root.part("jobs").reportError(name, "a service has the same name");
+                root.part("jobs").reportError(name, PlanText.JOB_NAMED_AS_SERVICE.format());
             } else if (!part.part("triggers").parts("schedule").isEmpty()
                     || part.part("triggers").isTrue("manual")) {
                 triggered.put(name, part);
             } else {
-                part.reportError("triggers", "set a schedule, such as `schedule: [\"0 3 * * *\"]`");
+                part.reportError("triggers", PlanText.SET_A_SCHEDULE.format());
             }
         });
         return triggered;
@@ -101,13 +102,12 @@ final class PlannedServices {
     private ServiceSpec plan(String name, ProjectPart part, BindMounts binds) {
         namesBySwarmName.getOrDefault(project.serviceName(name), List.of()).stream()
                 .filter(other -> !other.equals(name))
-                .forEach(other -> part.reportError(
-                        "it would have the same name in the swarm as %s: rename one".formatted(other)));
+                .forEach(other -> part.reportError(PlanText.SAME_NAME_IN_SWARM.format(other)));
         boolean completes = awaitedToComplete.contains(name) || jobs.contains(name);
         Mode mode = DeploySection.mode(part, completes);
         ProjectPart deploy = part.part("deploy");
         if (jobs.contains(name) && (mode instanceof Mode.Replicated || mode instanceof Mode.Global)) {
-            deploy.reportError("mode", "a job runs until it ends: use replicated-job or global-job");
+            deploy.reportError("mode", PlanText.JOB_NEEDS_JOB_MODE.format());
         }
         return new ServiceSpec(
                 project.serviceName(name),
@@ -124,7 +124,7 @@ final class PlannedServices {
     /// image source.
     private String image(String name, ProjectPart part) {
         if (!part.has("image") && !part.has("build") && !part.has("provider")) {
-            part.reportError("it has no `image`");
+            part.reportError(PlanText.HAS_NO_IMAGE.format());
         }
         return part.text("image").orElse(ImageBuilds.defaultImageName(project.name(), name));
     }
@@ -163,9 +163,7 @@ final class PlannedServices {
         String driver = logging.text("driver").orElse("");
         if (!List.of("", "none").contains(driver) && !Drivers.LOG_DRIVERS.contains(driver)) {
             logging.reportError(
-                    "driver",
-                    "Panal has no log driver \"%s\", and no plugins: use %s or none"
-                            .formatted(driver, String.join(", ", Drivers.LOG_DRIVERS)));
+                    "driver", PlanText.NO_LOG_DRIVER.format(driver, String.join(", ", Drivers.LOG_DRIVERS)));
         }
         return part.has("logging")
                 ? Optional.of(new LogDriver(driver, logging.stringMap("options")))
@@ -181,9 +179,7 @@ final class PlannedServices {
                 StackPorts.plan(part));
         if (endpoint.mode().equals("dnsrr")
                 && endpoint.ports().stream().anyMatch(port -> port.publishMode() == PublishMode.INGRESS)) {
-            deploy.reportError(
-                    "endpoint_mode",
-                    "dnsrr does not work with ports that are published on all nodes: set `mode: host` for the ports, or remove dnsrr");
+            deploy.reportError("endpoint_mode", PlanText.DNSRR_WITH_INGRESS.format());
         }
         return endpoint;
     }

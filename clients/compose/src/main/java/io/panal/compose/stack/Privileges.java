@@ -3,6 +3,7 @@ package io.panal.compose.stack;
 import io.panal.api.model.ContainerSpec;
 import io.panal.api.model.ContainerSpec.Privileges.Profile;
 import io.panal.api.model.ContainerSpec.Privileges.SelinuxContext;
+import io.panal.api.reason.PlanText;
 import io.panal.compose.reading.FileSource.Result;
 import java.util.Base64;
 import java.util.Comparator;
@@ -59,15 +60,13 @@ final class Privileges {
             case "seccomp" -> seccomp = loadSeccompProfile(value);
             case "apparmor" -> appArmor = appArmor(value);
             case "label" -> selinux = selinux(value);
-            default ->
-                reportUnsupported(
-                        option, "use no-new-privileges, seccomp=FILE, seccomp=unconfined or apparmor=unconfined");
+            default -> reportUnsupported(option, PlanText.USE_KNOWN_SECURITY_OPTION.format());
         }
     }
 
     /// Reports an error for a `security_opt` item that services cannot use.
     private void reportUnsupported(String option, String advice) {
-        service.reportError("security_opt", "\"%s\" is not available for services: %s".formatted(option, advice));
+        service.reportError("security_opt", PlanText.OPTION_NOT_FOR_SERVICES.format(option, advice));
     }
 
     /// Returns the profile for `seccomp=unconfined` or `seccomp=FILE`. Reports an unreadable file and returns
@@ -79,7 +78,7 @@ final class Privileges {
         if (project.files().read(value, SECCOMP_PROFILE_BYTES_MAX) instanceof Result.Content content) {
             return Optional.of(new Profile("custom", Base64.getEncoder().encodeToString(content.bytes())));
         }
-        service.reportError("security_opt", "cannot read the seccomp profile %s".formatted(value));
+        service.reportError("security_opt", PlanText.SECCOMP_UNREADABLE.format(value));
         return Optional.empty();
     }
 
@@ -89,8 +88,7 @@ final class Privileges {
             case UNCONFINED -> Optional.of(new Profile("disabled", ""));
             case "docker-default" -> Optional.of(new Profile("default", ""));
             default -> {
-                reportUnsupported(
-                        "apparmor=" + value, "use apparmor=unconfined, or remove it to use the default profile");
+                reportUnsupported("apparmor=" + value, PlanText.USE_UNCONFINED_APPARMOR.format());
                 yield Optional.empty();
             }
         };
@@ -99,7 +97,7 @@ final class Privileges {
     /// Parses the value of `label=` in `security_opt`. Only `disable` has an effect; other values cause a warning.
     private Optional<SelinuxContext> selinux(String value) {
         if (!value.equals("disable")) {
-            service.warn("security_opt", "\"label=%s\" has no effect: nodes have no SELinux labels".formatted(value));
+            service.warn("security_opt", PlanText.SELINUX_LABEL_IGNORED.format(value));
             return selinux;
         }
         return Optional.of(new SelinuxContext(true, "", "", "", ""));

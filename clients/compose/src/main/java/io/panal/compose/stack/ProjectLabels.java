@@ -3,6 +3,7 @@ package io.panal.compose.stack;
 import io.panal.api.model.Label;
 import io.panal.api.model.LabelErrors;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.PlanText;
 import io.panal.api.setting.LabelError;
 import io.panal.api.setting.LabelPlace;
 import java.util.List;
@@ -26,11 +27,9 @@ final class ProjectLabels {
             }
             check(volume, LabelPlace.VOLUME);
             if (ProjectObjects.isExternal(volume)) {
-                volume.reportError(
-                        "labels",
-                        "an external volume cannot have labels: remove `external` and keep `name`, or write them below `volume` in the mount");
+                volume.reportError("labels", PlanText.EXTERNAL_VOLUME_WITH_LABELS.format());
             } else {
-                volume.warn("labels", "they have no effect, because no service mounts the volume");
+                volume.warn("labels", PlanText.LABELS_OF_UNMOUNTED_VOLUME.format());
             }
         });
         root.partsByName("networks").values().forEach(network -> check(network, LabelPlace.OTHER));

@@ -1,5 +1,6 @@
 package io.panal.compose.stack;
 
+import io.panal.api.reason.PlanText;
 import io.panal.compose.stack.StackPlan.ExternalObject;
 import io.panal.compose.tree.Place;
 import java.util.List;
@@ -41,7 +42,7 @@ final class ProjectObjects {
     Optional<ProjectPart> resolveReference(String name, ProjectPart from, String key) {
         Optional<ProjectPart> found = Optional.ofNullable(definitions.get(name));
         if (found.isEmpty()) {
-            from.reportError(key, "\"%s\" is not defined: add it to the top-level `%s`".formatted(name, kind));
+            from.reportError(key, PlanText.NOT_AT_TOP_LEVEL.format(name, kind));
         }
         found.ifPresent(_ -> used.add(name));
         return found;

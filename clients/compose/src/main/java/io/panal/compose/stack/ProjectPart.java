@@ -1,5 +1,7 @@
 package io.panal.compose.stack;
 
+import io.panal.api.reason.LabelText;
+import io.panal.api.reason.PlanText;
 import io.panal.compose.specification.Units;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Place;
@@ -75,7 +77,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
 
     /// Parses the boolean at `key`; empty if missing or invalid.
     Optional<Boolean> flag(String key) {
-        return read(key, "true or false", text -> {
+        return read(key, PlanText.TRUE_OR_FALSE.format(), text -> {
             String word = text.toLowerCase(Locale.ROOT);
             return TRUE.contains(word) || FALSE.contains(word) ? Optional.of(TRUE.contains(word)) : Optional.empty();
         });
@@ -85,18 +87,21 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
     Optional<Long> number(String key) {
         return read(
                 key,
-                "a whole number",
+                LabelText.VALUE_NUMBER.format(),
                 text -> text.matches("-?[0-9]{1,18}") ? Optional.of(Long.parseLong(text)) : Optional.empty());
     }
 
     /// Parses the size at `key`, such as `64m`, into bytes; empty if missing or invalid.
     Optional<Long> size(String key) {
-        return read(key, "a size such as 64m", text -> Units.parseBytes(text).filter(bytes -> bytes >= 0));
+        return read(
+                key,
+                PlanText.A_SIZE_SUCH_AS.format(),
+                text -> Units.parseBytes(text).filter(bytes -> bytes >= 0));
     }
 
     /// Parses the octal file permissions at `key`; empty if missing or invalid.
     Optional<Integer> fileMode(String key) {
-        return read(key, "an octal number such as 0440", ProjectPart::parseOctal);
+        return read(key, PlanText.AN_OCTAL_NUMBER.format(), ProjectPart::parseOctal);
     }
 
     static Optional<Integer> parseOctal(String text) {
@@ -105,14 +110,14 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
 
     /// Parses the duration at `key`, such as `1m30s`; empty if missing or invalid.
     Optional<Duration> duration(String key) {
-        return read(key, "a time with a unit, such as 90s or 1m30s", Units::parseDuration);
+        return read(key, PlanText.A_TIME_SUCH_AS.format(), Units::parseDuration);
     }
 
     /// Parses the number of cores at `key` into billionths of a core; empty if missing or invalid.
     Optional<Long> nanoCpus(String key) {
         return read(
                 key,
-                "a number of cores such as 0.5",
+                PlanText.A_NUMBER_OF_CORES.format(),
                 text -> text.matches("[0-9]{1,9}(\\.[0-9]{0,9})?")
                         ? Optional.of(new BigDecimal(text).movePointRight(9).longValue())
                         : Optional.empty());
@@ -127,7 +132,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return text(key).flatMap(text -> {
             Optional<T> found = parser.apply(text);
             if (found.isEmpty()) {
-                reportError(key, "\"%s\" is not %s".formatted(text, expected));
+                reportError(key, PlanText.TEXT_IS_NOT.format(text, expected));
             }
             return found;
         });
@@ -217,7 +222,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
             case Sequence sequence -> sequence.items();
             case Scalar scalar -> List.of(scalar);
             case Mapping _ -> {
-                reportError(key, "expected a list, not a mapping");
+                reportError(key, PlanText.EXPECTED_LIST.format());
                 yield List.of();
             }
         };
@@ -233,7 +238,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         if (tree instanceof Scalar scalar) {
             return Optional.of(scalar);
         }
-        findings.addError(new Problem(tree.place(), keyPath, "expected a single value"));
+        findings.addError(new Problem(tree.place(), keyPath, PlanText.EXPECTED_SINGLE_VALUE.format()));
         return Optional.empty();
     }
 
@@ -242,7 +247,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         if (tree instanceof Mapping found) {
             return Optional.of(new ProjectPart(found, keyPath, findings));
         }
-        findings.addError(new Problem(tree.place(), keyPath, "expected a mapping"));
+        findings.addError(new Problem(tree.place(), keyPath, PlanText.EXPECTED_MAPPING.format()));
         return Optional.empty();
     }
 

@@ -4,6 +4,7 @@ import io.panal.api.model.TaskSpec.GenericResource;
 import io.panal.api.model.TaskSpec.Limit;
 import io.panal.api.model.TaskSpec.ResourceRequirements;
 import io.panal.api.model.TaskSpec.Resources;
+import io.panal.api.reason.PlanText;
 import io.panal.compose.specification.Units;
 import java.math.BigInteger;
 import java.util.List;
@@ -84,12 +85,10 @@ final class ResourceSection {
     /// Returns the swap limit: `memswap_limit` minus the memory limit, or -1 for unlimited swap. Compose counts
     /// memory and swap together, whereas a service spec counts swap alone.
     private Optional<Long> swapBytes(long memory) {
-        Optional<Long> together = service.read("memswap_limit", "a size such as 1g, or -1", Units::parseBytes);
+        Optional<Long> together = service.read("memswap_limit", PlanText.A_SWAP_SIZE.format(), Units::parseBytes);
         return together.filter(bytes -> bytes != 0).map(bytes -> {
             if (bytes > 0 && (memory == 0 || bytes < memory)) {
-                service.reportError(
-                        "memswap_limit",
-                        "it limits memory and swap together: set `mem_limit` too, to the same value or less");
+                service.reportError("memswap_limit", PlanText.SWAP_NEEDS_MEMORY_LIMIT.format());
             }
             return bytes < 0 ? bytes : Math.max(0, bytes - memory);
         });
@@ -102,8 +101,7 @@ final class ResourceSection {
         Optional<T> value = reader.apply(section, key);
         Optional<T> legacyValue = reader.apply(service, legacyKey);
         if (value.isPresent() && legacyValue.isPresent() && !value.equals(legacyValue)) {
-            service.reportError(
-                    legacyKey, "it differs from `%s.%s`: remove one of them".formatted(section.path(), key));
+            service.reportError(legacyKey, PlanText.DIFFERS_FROM_KEY.format(section.path() + "." + key));
         }
         return value.or(() -> legacyValue);
     }

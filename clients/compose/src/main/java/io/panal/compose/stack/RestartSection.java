@@ -2,6 +2,7 @@ package io.panal.compose.stack;
 
 import io.panal.api.model.TaskSpec.RestartPolicy;
 import io.panal.api.model.TaskSpec.RestartPolicy.Condition;
+import io.panal.api.reason.PlanText;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,15 +20,13 @@ final class RestartSection {
         Optional<RestartPolicy> policy =
                 deploy.has("restart_policy") ? Optional.of(policy(deploy.part("restart_policy"))) : fromRestartKey;
         if (fromRestartKey.isPresent() && !condition(fromRestartKey).equals(condition(policy))) {
-            service.warn("restart", "`deploy.restart_policy` replaces it: set `condition` there");
+            service.warn("restart", PlanText.RESTART_POLICY_REPLACES.format());
         }
         boolean neverCompletes = policy.flatMap(RestartPolicy::condition)
                 .filter(Condition.ANY::equals)
                 .isPresent();
         if (completes && neverCompletes) {
-            service.reportError(
-                    deploy.has("restart_policy") ? "deploy" : "restart",
-                    "another service waits for its completion, but a service that always restarts never completes: use on-failure");
+            service.reportError(deploy.has("restart_policy") ? "deploy" : "restart", PlanText.NEVER_COMPLETES.format());
         }
         return policy;
     }
@@ -48,8 +47,7 @@ final class RestartSection {
 
     /// Converts a compose service's `restart` to a swarm restart policy; empty if missing or invalid.
     private static Optional<RestartPolicy> readRestartKey(ProjectPart service) {
-        return service.read(
-                "restart", "no, always, unless-stopped, on-failure or on-failure:N", RestartSection::parseRestartValue);
+        return service.read("restart", PlanText.A_RESTART_POLICY.format(), RestartSection::parseRestartValue);
     }
 
     /// Parses a `restart` value such as `always` or `on-failure:3`; empty if invalid.

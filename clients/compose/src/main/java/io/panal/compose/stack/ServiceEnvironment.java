@@ -1,6 +1,7 @@
 package io.panal.compose.stack;
 
 import io.panal.api.model.TaskTemplate;
+import io.panal.api.reason.PlanText;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,10 +34,7 @@ final class ServiceEnvironment {
     private static String escapeForeignTemplates(String variable, ProjectPart service) {
         String escaped = FOREIGN_TEMPLATE_START.matcher(variable).replaceAll(ESCAPED_BRACES);
         if (!escaped.equals(variable)) {
-            service.part("environment")
-                    .warn(
-                            variable.split("=", 2)[0],
-                            "it is not a template that a swarm can fill in, so the container gets its braces");
+            service.part("environment").warn(variable.split("=", 2)[0], PlanText.NOT_A_SWARM_TEMPLATE.format());
         }
         return escaped;
     }

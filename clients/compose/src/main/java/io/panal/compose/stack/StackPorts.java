@@ -4,6 +4,7 @@ import io.panal.api.model.PortConfig;
 import io.panal.api.model.PortConfig.Protocol;
 import io.panal.api.model.PortConfig.PublishMode;
 import io.panal.api.model.ServiceSpec;
+import io.panal.api.reason.PlanText;
 import io.panal.api.request.PortAddresses;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,11 +70,10 @@ final class StackPorts {
                         .ifPresent(other -> services.part(name)
                                 .reportError(
                                         "ports",
-                                        "service %s already publishes port %d/%s"
-                                                .formatted(
-                                                        other.service(),
-                                                        port.publishedPort(),
-                                                        port.protocol().word())));
+                                        PlanText.PORT_PUBLISHED_TWICE.format(
+                                                other.service(),
+                                                port.publishedPort(),
+                                                port.protocol().word())));
                 alike.add(new ServicePort(name, port));
             }
         });
@@ -89,8 +89,7 @@ final class StackPorts {
         boolean isDynamic = !part.has("published");
         if (target.length() != published.length() && target.length() != 1) {
             part.reportError(
-                    "published",
-                    "the range has %d ports, but %d are published".formatted(target.length(), published.length()));
+                    "published", PlanText.RANGE_AND_PUBLISHED_DIFFER.format(target.length(), published.length()));
         }
         String name = nameWithAddress(part);
         List<PortConfig> ports = new ArrayList<>();
@@ -111,14 +110,14 @@ final class StackPorts {
         }
         Optional<String> address = part.read("host_ip", PortAddresses.EXPECTED, PortAddresses::canonical);
         if (address.equals(Optional.of("::1")) && protocol(part) == Protocol.UDP) {
-            part.reportError("host_ip", "UDP ports cannot be published on ::1: use 127.0.0.1");
+            part.reportError("host_ip", PlanText.UDP_ON_IPV6_LOOPBACK.format());
         }
         return address.map(ip -> PortConfig.nameWithAddress(name, ip)).orElse(name);
     }
 
     /// Parses the port or port range at `key`; empty if missing or invalid.
     private static Optional<Range> range(ProjectPart part, String key) {
-        return part.read(key, "a port from 1 to 65535", Range::of);
+        return part.read(key, PlanText.A_PUBLISHED_PORT.format(), Range::of);
     }
 
     /// Returns a compose port's protocol; TCP by default.

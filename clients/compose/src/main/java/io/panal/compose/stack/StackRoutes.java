@@ -5,6 +5,7 @@ import io.panal.api.model.Route;
 import io.panal.api.model.RouteClaim;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Settings;
+import io.panal.api.reason.PlanText;
 import io.panal.api.setting.Setting;
 import io.panal.api.text.Printable;
 import io.panal.compose.tree.Scalar;
@@ -59,9 +60,7 @@ final class StackRoutes {
                 }
             } else if (entry.matches("(?s).*(/https?|@host)")) {
                 service.reportError(
-                        PORTS_EXTENSION_KEY,
-                        "\"%s\" is not supported: write NAME:PORT/https for a route, or use `ports`"
-                                .formatted(Printable.line(entry)));
+                        PORTS_EXTENSION_KEY, PlanText.UNSUPPORTED_ROUTE_ENTRY.format(Printable.line(entry)));
             }
         }
     }
@@ -77,8 +76,7 @@ final class StackRoutes {
             for (Route route : claim.isOfTraefik() ? List.<Route>of() : claim.routes()) {
                 String owner = owners.putIfAbsent(route.name(), name);
                 if (owner != null) {
-                    services.part(name)
-                            .reportError("service %s already has the route %s".formatted(owner, route.name()));
+                    services.part(name).reportError(PlanText.ROUTE_OF_OTHER_SERVICE.format(owner, route.name()));
                 }
             }
         });

@@ -4,6 +4,7 @@ import io.panal.api.model.ContainerSpec;
 import io.panal.api.model.ContainerSpec.DnsConfig;
 import io.panal.api.model.ContainerSpec.HealthConfig;
 import io.panal.api.model.ContainerSpec.Ulimit;
+import io.panal.api.reason.PlanText;
 import io.panal.api.text.ImageNames;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -79,7 +80,7 @@ final class TaskContainers {
     private static List<String> command(ProjectPart service) {
         List<String> words = service.texts("command");
         if (words.isEmpty() && service.has("command") && !service.has("entrypoint")) {
-            service.warn("command", "an empty command runs the image's command: to prevent this, set `entrypoint` too");
+            service.warn("command", PlanText.EMPTY_COMMAND.format());
         }
         return words;
     }
@@ -107,7 +108,7 @@ final class TaskContainers {
             if (pair.length == 2) {
                 hosts.add(pair[1] + " " + pair[0]);
             } else {
-                service.reportError("extra_hosts", "\"%s\" has no address: write it like db=10.0.0.1".formatted(text));
+                service.reportError("extra_hosts", PlanText.HOST_WITHOUT_ADDRESS.format(text));
             }
         }
         return hosts;

@@ -4,6 +4,7 @@ import io.panal.api.model.ContainerSpec.Mount;
 import io.panal.api.model.ContainerSpec.Mount.LogDriverLike;
 import io.panal.api.model.ContainerSpec.Mount.VolumeOptions;
 import io.panal.api.model.Drivers;
+import io.panal.api.reason.PlanText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class TaskMounts {
             boolean isOnlySelinux =
                     part.part(other).mapping().entries().keySet().equals(Set.of("selinux"));
             if (!other.equals(type) && part.has(other) && !isOnlySelinux) {
-                part.warn(other, "these options have no effect on a mount of type " + type);
+                part.warn(other, PlanText.OPTIONS_OF_OTHER_TYPE.format(type));
             }
         }
         return switch (type) {
@@ -44,8 +45,7 @@ final class TaskMounts {
             case "volume" -> planVolumeMount(part, project);
             case "tmpfs" -> Optional.of(TmpfsMounts.ofVolume(part));
             case String other -> {
-                part.reportError(
-                        "type", "services have no mounts of type %s: use bind, volume or tmpfs".formatted(other));
+                part.reportError("type", PlanText.UNKNOWN_MOUNT_TYPE.format(other));
                 yield Optional.empty();
             }
         };
@@ -93,11 +93,7 @@ final class TaskMounts {
     private static Optional<LogDriverLike> volumeDriver(ProjectPart definition) {
         var driver = new LogDriverLike(definition.text("driver").orElse(""), definition.stringMap("driver_opts"));
         if (!List.of("", Drivers.VOLUME_DRIVER).contains(driver.name())) {
-            definition.reportError(
-                    "driver",
-                    ("Panal has no volume driver \"%s\", and no plugins: remove it; for shared storage, set"
-                                    + " `driver_opts` with the `type`, `o` and `device` of an NFS or CIFS mount")
-                            .formatted(driver.name()));
+            definition.reportError("driver", PlanText.NO_VOLUME_DRIVER.format(driver.name()));
         }
         return Optional.of(driver)
                 .filter(config -> !config.name().isEmpty() || !config.options().isEmpty());

@@ -2,6 +2,7 @@ package io.panal.compose.stack;
 
 import io.panal.api.model.ContainerSpec.Mount;
 import io.panal.api.model.ContainerSpec.Mount.TmpfsOptions;
+import io.panal.api.reason.PlanText;
 import io.panal.compose.specification.Units;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +59,7 @@ final class TmpfsMounts {
 
     /// Reports a malformed `size` or `mode` option, and returns 0 as the substitute value.
     private static long reportInvalidOption(ProjectPart service, String option) {
-        service.reportError(
-                "tmpfs", "\"%s\" has no valid value: write it like /run:size=64m,mode=1777".formatted(option));
+        service.reportError("tmpfs", PlanText.INVALID_TMPFS_OPTION.format(option));
         return 0;
     }
 

@@ -1,5 +1,6 @@
 package io.panal.compose.stack;
 
+import io.panal.api.reason.KeyText;
 import io.panal.compose.stack.Treatment.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,20 +17,20 @@ public final class Treatments {
     /// Lists whether a stack honours, ignores or rejects each compose key outside `services`.
     ///
     /// Each row has three cells: keys, kind and explanation. Keys after a colon are nested in the key before the
-    /// colon. The default values follow `but`.
+    /// colon. The default values follow `but`. The explanation of a refused or ignored key names a [KeyText].
     private static final String TOP_LEVEL_ROWS = """
             version | not needed | all files use the current specification
             name | honoured | name of the stack, unless the command gives another
             include: path env_file project_directory | honoured | other compose files that belong to this one
-            models | ignored | a swarm does not run models
+            models | ignored | NO_MODELS
             jobs.*: triggers.manual | honoured | the job runs when `panal run` starts it
             jobs.*.triggers.schedule: cron timezone | honoured | when the job runs
             jobs.*.triggers.schedule: missed_fires | honoured | whether the job runs once after it missed a time because the swarm had no leader
-            jobs.*.triggers.schedule: concurrency | refused but forbid | a job does not start again while it is running: remove it
+            jobs.*.triggers.schedule: concurrency | refused but forbid | JOBS_DO_NOT_OVERLAP
             networks.*: name external | honoured | name of the network in the swarm, and whether it exists already
             networks.*: driver | honoured | `overlay`; a stack uses an overlay for `bridge` too
             networks.*: driver_opts attachable internal labels enable_ipv6 | honoured | like the options of `docker network create`
-            networks.*: enable_ipv4 | refused but true | overlays always have IPv4: remove it
+            networks.*: enable_ipv4 | refused but true | OVERLAYS_HAVE_IPV4
             networks.*.ipam: driver options | honoured | like the options of `docker network create`
             networks.*.ipam.config: subnet ip_range gateway aux_addresses | honoured | addresses of the network
             volumes.*: name external driver_opts labels | honoured | a node creates the volume for the first task that mounts it
@@ -37,7 +38,7 @@ public final class Treatments {
             configs.*: name external labels template_driver | honoured | like the options of `docker config create`
             configs.*: content environment file | honoured | content of the config
             secrets.*: name external labels template_driver | honoured | like the options of `docker secret create`
-            secrets.*: driver driver_opts | refused | Panal has no plugins for secrets: use `file` or `environment`
+            secrets.*: driver driver_opts | refused | NO_SECRET_PLUGINS
             secrets.*: environment file | honoured | content of the secret
             """;
 
@@ -108,12 +109,12 @@ public final class Treatments {
         String parentPath = prefix + (colon < 0 ? "" : cells[0].substring(0, colon) + ".");
         String[] kind = cells[1].split(" but ", 2);
         List<String> defaultValues = kind.length == 2 ? List.of(kind[1].split(" ")) : List.of();
+        Kind support = Kind.valueOf(kind[0].replace(' ', '_').toUpperCase(Locale.ROOT));
+        // Only these explanations are messages. The others are for the manual.
+        boolean isMessage = support == Kind.REFUSED || support == Kind.IGNORED;
+        String explanation = isMessage ? KeyText.valueOf(cells[2]).format() : cells[2];
         Arrays.stream(cells[0].substring(colon + 1).strip().split(" "))
-                .map(name -> new Treatment(
-                        parentPath + name,
-                        Kind.valueOf(kind[0].replace(' ', '_').toUpperCase(Locale.ROOT)),
-                        cells[2],
-                        defaultValues))
+                .map(name -> new Treatment(parentPath + name, support, explanation, defaultValues))
                 .forEach(treatments::add);
     }
 }

@@ -67,6 +67,14 @@ record Case(
         };
     }
 
+    /// Runs the compose parser on this case, and returns its errors or its warnings.
+    List<Problem> messages() {
+        return switch (Projects.read(request(), (path, _) -> read(path))) {
+            case ReadResult.Read read -> read.remarks();
+            case ReadResult.Refused refused -> refused.problems();
+        };
+    }
+
     private static String lines(List<Problem> problems) {
         return problems.stream().map(problem -> problem + "\n").collect(Collectors.joining());
     }

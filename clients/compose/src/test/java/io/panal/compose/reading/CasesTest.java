@@ -2,6 +2,7 @@ package io.panal.compose.reading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.compose.tree.Untranslated;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,12 @@ class CasesTest {
     @MethodSource("io.panal.compose.reading.Case#all")
     void eachCaseGivesTheExpectedResult(Case testCase) {
         assertThat(testCase.outcome()).isEqualTo(testCase.expected());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.panal.compose.reading.Case#all")
+    void eachMessageHasAKind(Case testCase) {
+        assertThat(Untranslated.findIn(testCase.messages())).isEmpty();
     }
 
     /// Verifies that parsing a serialized result yields the same project again.

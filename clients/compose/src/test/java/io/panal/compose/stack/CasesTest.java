@@ -10,6 +10,7 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.ServiceSpec.FailureAction;
 import io.panal.api.model.ServiceSpec.Order;
 import io.panal.compose.tree.Problem;
+import io.panal.compose.tree.Untranslated;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,20 @@ class CasesTest {
                 assertSame(planned.plan(), expected.has("plan") ? expected.path("plan") : expected.path("docker"));
             }
         }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("cases")
+    void eachMessageHasAKind(String name) {
+        Planning planning = new ProjectFolder(CASES, Map.of(), Map.of("HOME", "/root"))
+                .plan("shop", MULTI_FILE_CASES.getOrDefault(name, new String[] {name + ".yml"}));
+
+        List<Problem> messages = switch (planning) {
+            case Planning.Refused refused -> refused.problems();
+            case Planning.Planned planned -> planned.remarks();
+        };
+
+        assertThat(Untranslated.findIn(messages)).isEmpty();
     }
 
     private static void assertSame(StackPlan plan, JsonNode expected) {

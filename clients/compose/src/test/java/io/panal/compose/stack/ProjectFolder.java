@@ -1,5 +1,6 @@
 package io.panal.compose.stack;
 
+import io.panal.api.reason.EditorText;
 import io.panal.compose.reading.FileSource;
 import io.panal.compose.reading.Projects;
 import io.panal.compose.reading.ReadResult;
@@ -45,7 +46,7 @@ record ProjectFolder(Path path, Map<String, String> changed, Map<String, String>
 
     @Override
     public Files readFiles(String hostPath, int atMostBytes) {
-        return new Files.NotCopyable("it is not read");
+        return new Files.NotCopyable(EditorText.PAGE_HAS_NO_FILES.format());
     }
 
     @Override

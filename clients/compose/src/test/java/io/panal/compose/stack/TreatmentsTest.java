@@ -3,6 +3,7 @@ package io.panal.compose.stack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.api.codec.Codec;
+import io.panal.api.reason.KeyText;
 import io.panal.compose.specification.Specification;
 import io.panal.compose.stack.Treatment.Kind;
 import io.panal.compose.tree.Problem;
@@ -30,6 +31,13 @@ class TreatmentsTest {
                         .map(key -> key.replace("[]", ""))
                         .filter(key -> !hasTreatment(key)))
                 .isEmpty();
+    }
+
+    @Test
+    void theTableUsesEachKindOfKeyText() {
+        assertThat(Treatments.all())
+                .extracting(Treatment::explanation)
+                .containsAll(Stream.of(KeyText.values()).map(KeyText::format).toList());
     }
 
     /// Returns whether [Treatments] covers a compose key. A key nested in a rejected or ignored key inherits the

@@ -1,5 +1,7 @@
 package io.panal.web.cluster;
 
+import io.panal.api.reason.EditorText;
+import io.panal.api.reason.OutputLine;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.ServerSession;
@@ -13,6 +15,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /// Deploys a stack for the dashboard. The deployment runs in the server, and so continues when the page is closed.
 public final class Deployment {
@@ -36,6 +39,8 @@ public final class Deployment {
     private String failure = "";
     /// The end time in ISO 8601; empty while the deployment runs.
     private String endedAt = "";
+    /// The status that was returned last. The page asks each second, mostly for the same lines.
+    private Progress latest = Progress.NONE;
 
     /// The status of a stack's deployment, for the dashboard.
     ///
@@ -43,9 +48,18 @@ public final class Deployment {
     /// @param output the end of the output of `stack deploy`
     /// @param failure the error message; empty unless failed
     /// @param endedAt the end time in ISO 8601; empty while running
-    public record Progress(String state, String output, String failure, String startedAt, String endedAt) {
+    /// @param outputLines the output's lines with their kinds
+    /// @param failureLines the error message's lines with their kinds
+    public record Progress(
+            String state,
+            String output,
+            String failure,
+            String startedAt,
+            String endedAt,
+            JsonNode outputLines,
+            JsonNode failureLines) {
         /// The status of a stack without a deployment from the dashboard.
-        public static final Progress NONE = new Progress("none", "", "", "", "");
+        public static final Progress NONE = new Progress("none", "", "", "", "", explain(""), explain(""));
     }
 
     /// Prepares the deployment of a validated stack through a manager. Nothing happens until [#start].
@@ -71,7 +85,20 @@ public final class Deployment {
 
     /// Returns the deployment's current phase and latest output.
     public synchronized Progress progress() {
-        return new Progress(state, output.text(), failure, startedAt.toString(), endedAt);
+        String text = output.text();
+        latest = new Progress(
+                state,
+                text,
+                failure,
+                startedAt.toString(),
+                endedAt,
+                text.equals(latest.output()) ? latest.outputLines() : explain(text),
+                failure.equals(latest.failure()) ? latest.failureLines() : explain(failure));
+        return latest;
+    }
+
+    private static JsonNode explain(String text) {
+        return ReasonJson.of(OutputLine.recoverMessages(text));
     }
 
     /// Returns whether the deployment is still submitting changes to the manager, and started less than two
@@ -82,7 +109,7 @@ public final class Deployment {
 
     /// Applies a validated stack through the manager, waits for the changed services, and records the outcome.
     private void run(DaemonAddress manager, StackEditing.AcceptedChange accepted) {
-        Optional<String> reason = Optional.of("the server could not follow the deployment: see its log");
+        Optional<String> reason = Optional.of(EditorText.DEPLOYMENT_NOT_FOLLOWED.format());
         try (var session = new ServerSession(manager, new PrintStream(output, true, StandardCharsets.UTF_8))) {
             var stacks = new StackEditing(session);
             Set<String> changed = stacks.apply(accepted);

@@ -1,5 +1,6 @@
 package io.panal.web.cluster;
 
+import io.panal.api.reason.RequestText;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.Response;
@@ -74,7 +75,7 @@ public final class EngineProxy {
     /// @throws HttpRefusal 403 for any other request
     public static void requireLogs(String method, String target) throws HttpRefusal {
         if (!method.equals("GET") || !READER_LOG_REQUEST.matcher(target).matches()) {
-            throw new HttpRefusal(403, "you may view this cluster's picture and logs, but nothing else");
+            throw new HttpRefusal(403, RequestText.MAY_ONLY_VIEW_PICTURE.format());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.panal.web.cluster;
 
+import io.panal.api.reason.RequestText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
@@ -126,7 +127,7 @@ final class ManagerConnection implements AutoCloseable {
             for (Object event = events.next(); event != null; event = events.next()) {
                 toNotification(JsonObject.of(event)).ifPresent(change -> listener.accept(this, change));
             }
-            reportFailure(new IOException("the manager has ended its events"));
+            reportFailure(new IOException(RequestText.MANAGER_ENDED_EVENTS.format()));
         } catch (IOException lost) {
             reportFailure(lost);
         }

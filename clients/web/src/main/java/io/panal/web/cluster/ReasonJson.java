@@ -1,9 +1,12 @@
 package io.panal.web.cluster;
 
+import io.panal.api.reason.OutputLine;
 import io.panal.api.reason.Reason;
 import io.panal.api.reason.StoredSentences;
 import io.panal.client.json.JsonObject;
+import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -14,6 +17,13 @@ public final class ReasonJson {
     /// Returns the reason of a sentence that has arrived without its kind.
     public static ObjectNode of(String sentence) {
         return write(StoredSentences.recover(sentence));
+    }
+
+    /// Returns each line as `{"margin", "reason"}`.
+    public static ArrayNode of(List<OutputLine> lines) {
+        ArrayNode json = JsonNodeFactory.instance.arrayNode();
+        lines.forEach(line -> json.addObject().put("margin", line.margin()).set("reason", write(line.reason())));
+        return json;
     }
 
     /// Adds the reason of a sentence to an object, unless the sentence is empty.

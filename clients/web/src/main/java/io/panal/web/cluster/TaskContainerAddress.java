@@ -1,6 +1,7 @@
 package io.panal.web.cluster;
 
 import io.panal.api.model.TaskState;
+import io.panal.api.reason.RequestText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
@@ -28,7 +29,7 @@ public record TaskContainerAddress(DaemonAddress engine, String container) {
             TaskView found = new TaskView(engine.get(Operation.TASK_INSPECT, task));
             String container = found.containerId();
             if (container.isEmpty() || !found.hasState(TaskState.RUNNING)) {
-                throw new HttpRefusal(409, "the task is not running: it is " + found.stateWord());
+                throw new HttpRefusal(409, RequestText.TASK_IS_NOT_RUNNING.format(found.stateWord()));
             }
             String node = found.nodeId();
             // A manager of Panal passes requests on to other nodes.
@@ -48,10 +49,7 @@ public record TaskContainerAddress(DaemonAddress engine, String container) {
         String name = node.hostname();
         String address = node.address();
         if (!(manager.place() instanceof DaemonAddress.Transport.Tcp tcp)) {
-            throw new HttpRefusal(
-                    409,
-                    "the task runs on %s, whose engine cannot be reached through %s: start the dashboard with --host tcp://... to reach all nodes"
-                            .formatted(name, manager.name()));
+            throw new HttpRefusal(409, RequestText.TASK_ON_UNREACHED_NODE.format(name, manager.name()));
         }
         var place = new DaemonAddress.Transport.Tcp(address, tcp.port());
         String host = address.contains(":") ? "[" + address + "]" : address;

@@ -1,5 +1,6 @@
 package io.panal.web.logs;
 
+import io.panal.api.reason.RequestText;
 import io.panal.api.request.Operation;
 import io.panal.api.request.Operation.Verb;
 import io.panal.client.engine.DaemonAddress;
@@ -95,7 +96,7 @@ public final class MergedLogs {
             }
         }
         if (paths.size() > SOURCES_MAX) {
-            throw new HttpRefusal(400, "ask for the logs of at most %d services at once".formatted(SOURCES_MAX));
+            throw new HttpRefusal(400, RequestText.TOO_MANY_LOG_SOURCES.format(SOURCES_MAX));
         }
         return paths;
     }
@@ -108,12 +109,12 @@ public final class MergedLogs {
                 LogStreamParser.read(log, messages::put);
                 // A daemon that shuts down closes a service's log stream without an error.
                 if (follows && path.operation() == Operation.SERVICE_LOGS) {
-                    messages.put(new LogMessage.Broken("the manager has ended the log"));
+                    messages.put(new LogMessage.Broken(RequestText.MANAGER_ENDED_LOG.format()));
                 }
             } catch (RefusedException refused) {
                 messages.put(new LogMessage.Missing(String.valueOf(refused.getMessage())));
             } catch (IOException lost) {
-                String reason = "the connection to the manager broke: " + lost.getMessage();
+                String reason = RequestText.LOG_CONNECTION_BROKE.format(lost.getMessage());
                 messages.put(follows ? new LogMessage.Broken(reason) : new LogMessage.Missing(reason));
             }
             messages.put(new LogMessage.End(true));

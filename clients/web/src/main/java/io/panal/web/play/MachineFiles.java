@@ -1,6 +1,7 @@
 package io.panal.web.play;
 
 import io.panal.api.reason.RefusalText;
+import io.panal.api.reason.RequestText;
 import io.panal.http.HttpRefusal;
 import io.panal.machines.model.CommandResult;
 import io.panal.machines.model.MachineName;
@@ -69,7 +70,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
     public boolean isDirectory(String path) throws IOException {
         CommandResult result = run("[ -d \"$1\" ] && exit 0; [ -f \"$1\" ] && exit 1; exit 2", emptyInput(), path);
         if (result.status() > 1) {
-            throw new HttpRefusal(404, "there is no %s on %s".formatted(path, machine));
+            throw new HttpRefusal(404, RequestText.NO_PATH_ON_MACHINE.format(path, machine));
         }
         return result.status() == 0;
     }

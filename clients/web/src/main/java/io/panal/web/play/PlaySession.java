@@ -3,6 +3,7 @@ package io.panal.web.play;
 import io.panal.api.model.TaskState;
 import io.panal.api.reason.NodeText;
 import io.panal.api.reason.RefusalText;
+import io.panal.api.reason.RequestText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.view.NodeView;
@@ -150,7 +151,7 @@ public final class PlaySession {
                 engine -> new TaskView(engine.get(Operation.TASK_INSPECT, id)));
         String container = task.containerId();
         if (container.isEmpty() || !task.hasState(TaskState.RUNNING)) {
-            throw new HttpRefusal(409, "the task is not running: it is " + task.stateWord());
+            throw new HttpRefusal(409, RequestText.TASK_IS_NOT_RUNNING.format(task.stateWord()));
         }
         NodeView node = engines.call(
                 manager(),

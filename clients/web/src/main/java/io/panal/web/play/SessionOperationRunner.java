@@ -1,6 +1,7 @@
 package io.panal.web.play;
 
 import io.panal.api.reason.RefusalText;
+import io.panal.api.reason.RequestText;
 import io.panal.http.HttpRefusal;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -64,8 +65,8 @@ final class SessionOperationRunner {
     ///
     /// @throws HttpRefusal 409 unless the last operation failed
     synchronized void retry() throws HttpRefusal {
-        BackgroundOperation retryOperation = retry.orElseThrow(
-                () -> new HttpRefusal(409, "there is nothing to try again: no work of this session has failed"));
+        BackgroundOperation retryOperation =
+                retry.orElseThrow(() -> new HttpRefusal(409, RequestText.NOTHING_TO_RETRY.format()));
         start(retryOperation, retryOperation);
     }
 

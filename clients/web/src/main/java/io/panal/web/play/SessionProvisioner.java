@@ -1,5 +1,6 @@
 package io.panal.web.play;
 
+import io.panal.api.reason.RequestText;
 import io.panal.api.request.Operation;
 import io.panal.client.json.JsonObject;
 import io.panal.client.view.ContainerSpecView;
@@ -162,7 +163,9 @@ final class SessionProvisioner {
                 enrolment.join(
                         machines.require(name),
                         role,
-                        invitation.get().orElseThrow(() -> new IOException("there is no swarm to join")));
+                        invitation
+                                .get()
+                                .orElseThrow(() -> new IOException(RequestText.SESSION_WITHOUT_SWARM.format())));
             }
         } catch (IOException failed) {
             failures.add("%s: %s".formatted(name, failed.getMessage()));

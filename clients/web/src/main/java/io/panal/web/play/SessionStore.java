@@ -1,5 +1,6 @@
 package io.panal.web.play;
 
+import io.panal.api.reason.RequestText;
 import io.panal.http.HttpRefusal;
 import io.panal.machines.model.Address;
 import io.panal.machines.model.MachineFailure;
@@ -119,7 +120,7 @@ public final class SessionStore {
             int number = IntStream.rangeClosed(1, SESSIONS_MAX)
                     .filter(candidate -> !isTaken(candidate) && isSubnetFree(candidate))
                     .findFirst()
-                    .orElseThrow(() -> new MachineFailure("there is no free network for another session"));
+                    .orElseThrow(() -> new MachineFailure(RequestText.NO_NETWORK_FOR_SESSION.format()));
             var key = new byte[KEY_BYTES];
             RANDOM.nextBytes(key);
             var session = new SessionRecord(
@@ -159,7 +160,7 @@ public final class SessionStore {
         try {
             MachineStorage.writeAtomically(file, JsonRecords.JSON.writeValueAsString(value) + "\n");
         } catch (NoSuchFileException removed) {
-            throw new HttpRefusal(404, "this session has ended");
+            throw new HttpRefusal(404, RequestText.PLAY_SESSION_ENDED.format());
         }
     }
 

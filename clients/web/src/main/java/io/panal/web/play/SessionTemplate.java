@@ -2,6 +2,7 @@ package io.panal.web.play;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.api.reason.RefusalText;
+import io.panal.api.reason.RequestText;
 import io.panal.http.HttpRefusal;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
@@ -82,10 +83,10 @@ public record SessionTemplate(
         require(machines.size() <= maxMachines, RefusalText.TEMPLATE_TOO_LARGE.format(name));
         var names = new HashSet<String>();
         for (Member member : machines) {
-            require(names.add(member.name()), "two machines are called \"%s\"".formatted(member.name()));
+            require(names.add(member.name()), RequestText.MACHINE_NAMED_TWICE.format(member.name()));
             require(
                     List.of("", "manager", "worker").contains(member.role()),
-                    "a machine's role must be manager, worker or empty, not \"%s\"".formatted(member.role()));
+                    RequestText.UNKNOWN_MACHINE_ROLE.format(member.role()));
             try {
                 MachineName _ = MachineName.of(member.name());
             } catch (MachineFailure wrong) {

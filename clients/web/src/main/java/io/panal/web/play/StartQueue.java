@@ -1,5 +1,6 @@
 package io.panal.web.play;
 
+import io.panal.api.reason.RequestText;
 import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ final class StartQueue {
         tickets.add(ticket);
         while (tickets.indexOf(ticket) >= maxConcurrent) {
             if (!isNeeded.getAsBoolean()) {
-                throw new IOException("the session was closed");
+                throw new IOException(RequestText.PLAY_SESSION_CLOSED.format());
             }
             onPosition.accept(tickets.indexOf(ticket) - maxConcurrent + 1);
             Interrupts.runOrFail(

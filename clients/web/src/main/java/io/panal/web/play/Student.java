@@ -1,5 +1,6 @@
 package io.panal.web.play;
 
+import io.panal.api.reason.RequestText;
 import io.panal.http.HttpRefusal;
 
 /// The creator of a session through the students' link. Both fields are unverified claims of the client.
@@ -15,12 +16,10 @@ public record Student(String id, String name) {
     /// @throws HttpRefusal 400 unless each value is one line of 1 to 80 characters
     public static Student of(String id, String name) throws HttpRefusal {
         if (!isShortSingleLine(name.strip())) {
-            throw new HttpRefusal(
-                    400, "a student's name must have 1 to %d characters, in one line".formatted(FIELD_LENGTH_MAX));
+            throw new HttpRefusal(400, RequestText.INVALID_STUDENT_NAME.format(FIELD_LENGTH_MAX));
         }
         if (!isShortSingleLine(id)) {
-            throw new HttpRefusal(
-                    400, "a student's id must have 1 to %d characters, in one line".formatted(FIELD_LENGTH_MAX));
+            throw new HttpRefusal(400, RequestText.INVALID_STUDENT_ID.format(FIELD_LENGTH_MAX));
         }
         return new Student(id, name.strip());
     }

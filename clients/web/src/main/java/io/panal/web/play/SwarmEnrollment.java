@@ -1,6 +1,7 @@
 package io.panal.web.play;
 
 import io.panal.api.ProgressTimeout;
+import io.panal.api.reason.RequestText;
 import io.panal.api.request.Operation;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
@@ -175,6 +176,6 @@ final class SwarmEnrollment {
         return nodes.stream()
                 .filter(node -> node.hostname().equals(machine.text()))
                 .findFirst()
-                .orElseThrow(() -> new IOException("%s is not in the swarm".formatted(machine)));
+                .orElseThrow(() -> new IOException(RequestText.MACHINE_OUTSIDE_SWARM.format(machine)));
     }
 }

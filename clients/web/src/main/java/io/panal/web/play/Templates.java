@@ -1,6 +1,7 @@
 package io.panal.web.play;
 
 import io.panal.api.reason.RefusalText;
+import io.panal.api.reason.RequestText;
 import io.panal.api.text.Utf8;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.disk.Directories;
@@ -91,8 +92,8 @@ public final class Templates {
         List<String> names =
                 all().stream().map(listed -> listed.template().name()).toList();
         return find(name)
-                .orElseThrow(() -> new HttpRefusal(
-                        404, "there is no template \"%s\"; there are: %s".formatted(name, String.join(", ", names))));
+                .orElseThrow(() ->
+                        new HttpRefusal(404, RequestText.NO_SUCH_TEMPLATE.format(name, String.join(", ", names))));
     }
 
     /// Returns the built-in or custom playground template with this name, if any.
@@ -128,12 +129,11 @@ public final class Templates {
         } catch (UnrecognizedPropertyException unknown) {
             throw new HttpRefusal(
                     400,
-                    "invalid template: unknown key \"%s\"; the keys are: %s"
-                            .formatted(unknown.getPropertyName(), unknown.getKnownPropertyIds()));
+                    RequestText.UNKNOWN_TEMPLATE_KEY.format(unknown.getPropertyName(), unknown.getKnownPropertyIds()));
         } catch (JacksonException wrong) {
-            throw new HttpRefusal(400, "invalid template: " + wrong.getOriginalMessage());
+            throw new HttpRefusal(400, RequestText.INVALID_TEMPLATE.format(wrong.getOriginalMessage()));
         } catch (YamlEngineException wrong) {
-            throw new HttpRefusal(400, "invalid template: " + wrong.getMessage());
+            throw new HttpRefusal(400, RequestText.INVALID_TEMPLATE.format(wrong.getMessage()));
         }
     }
 
@@ -160,7 +160,7 @@ public final class Templates {
         boolean isOwn = all().stream()
                 .anyMatch(entry -> entry.isCustom() && entry.template().name().equals(name));
         if (!isOwn) {
-            throw new HttpRefusal(404, "you have no template called \"%s\"".formatted(name));
+            throw new HttpRefusal(404, RequestText.NO_TEMPLATE_OF_YOURS.format(name));
         }
         Files.delete(directory.resolve(name + ".yaml"));
     }

@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.RequestText;
 import io.panal.http.HttpRefusal;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.Playground;
@@ -32,13 +33,12 @@ final class Admission {
     ///     limit
     synchronized PlaySession admit(Student student, String name) throws IOException {
         if (admittedStudentIds.isPresent() && !admittedStudentIds.orElseThrow().contains(student.id())) {
-            throw new HttpRefusal(423, "this class is locked to new students: ask your teacher to unlock it");
+            throw new HttpRefusal(423, RequestText.CLASS_IS_LOCKED.format());
         }
         List<String> names = sessionNames(student);
         int maxSessions = playground.limits().sessions();
         if (names.size() >= maxSessions) {
-            throw new HttpRefusal(
-                    429, "you have as many sessions as a student may have (%d): close one".formatted(maxSessions));
+            throw new HttpRefusal(429, RequestText.STUDENT_HAS_ALL_SESSIONS.format(maxSessions));
         }
         String defaultName = IntStream.rangeClosed(1, names.size() + 1)
                 .mapToObj(number -> number == 1 ? student.name() : "%s (%d)".formatted(student.name(), number))

@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.RequestText;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -87,7 +88,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
                 results.add(future.get());
             }
         } catch (ExecutionException broken) {
-            throw new IOException("the command could not be run in all sessions", broken.getCause());
+            throw new IOException(RequestText.BROADCAST_INCOMPLETE.format(), broken.getCause());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", interrupted);
@@ -102,7 +103,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
                 .filter(machine -> machine.state().equals("running"))
                 .findFirst();
         if (first.isEmpty()) {
-            return new Result(session.key(), name, "", 1, "", "no machine of this session is running");
+            return new Result(session.key(), name, "", 1, "", RequestText.NO_MACHINE_RUNS.format());
         }
         String machine = first.orElseThrow().name();
         CommandResult result = session.shell().run(session.machine(machine), command);

@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.RequestText;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.OwnRights;
 import io.panal.http.Call;
@@ -94,8 +95,7 @@ public final class DashboardServer implements Closeable {
         guard.checkOrigin(exchange);
         if (exchange.path().startsWith("/api/")) {
             if (guard.role(exchange) == VisitorRole.NONE) {
-                throw new HttpRefusal(
-                        401, "the token is missing or no longer valid: open the link that panal dashboard printed");
+                throw new HttpRefusal(401, RequestText.DASHBOARD_TOKEN_INVALID.format());
             }
             router.handle(exchange);
         } else if (exchange.path().equals("/")) {

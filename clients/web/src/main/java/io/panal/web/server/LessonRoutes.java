@@ -1,6 +1,7 @@
 package io.panal.web.server;
 
 import io.panal.api.reason.RefusalText;
+import io.panal.api.reason.RequestText;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -153,9 +154,9 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
     static LessonCourse requireCourse(Courses courses, String name) throws IOException {
         try {
             return courses.course(name)
-                    .orElseThrow(() -> new HttpRefusal(404, "there is no lesson \"%s\"".formatted(name)));
+                    .orElseThrow(() -> new HttpRefusal(404, RequestText.NO_SUCH_LESSON.format(name)));
         } catch (InvalidCourseException problem) {
-            throw new HttpRefusal(409, "the lesson \"%s\" is invalid: %s".formatted(name, problem.getMessage()));
+            throw new HttpRefusal(409, RequestText.INVALID_LESSON.format(name, problem.getMessage()));
         }
     }
 
@@ -234,7 +235,9 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
     ///
     /// @throws HttpRefusal 409 if the session has no lesson
     private static LessonProgress requireProgress(PlaySession session) throws HttpRefusal {
-        return session.record().lesson().orElseThrow(() -> new HttpRefusal(409, "this session has no lesson"));
+        return session.record()
+                .lesson()
+                .orElseThrow(() -> new HttpRefusal(409, RequestText.SESSION_WITHOUT_LESSON.format()));
     }
 
     /// Runs the verify script of the session's current step, stores the result, and responds with the verdict.

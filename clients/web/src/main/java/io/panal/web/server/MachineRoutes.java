@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.RequestText;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -144,7 +145,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         MachineView machine = session.view().machines().stream()
                 .filter(candidate -> candidate.name().equals(call.name("name")))
                 .findFirst()
-                .orElseThrow(() -> new HttpRefusal(404, "the machine is gone"));
+                .orElseThrow(() -> new HttpRefusal(404, RequestText.MACHINE_IS_GONE.format()));
         JsonRecords.respond(call.exchange(), 200, machine);
     }
 
@@ -169,7 +170,7 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
 
     private static int parsePort(String text) throws HttpRefusal {
         if (!text.matches("[1-9]\\d{0,4}") || Integer.parseInt(text) > 65535) {
-            throw new HttpRefusal(400, "a port must be a number from 1 to 65535, not \"%s\"".formatted(text));
+            throw new HttpRefusal(400, RequestText.INVALID_MACHINE_PORT.format(text));
         }
         return Integer.parseInt(text);
     }

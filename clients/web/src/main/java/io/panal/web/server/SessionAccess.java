@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.RequestText;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.web.http.RequestAuthenticator;
@@ -54,7 +55,7 @@ public final class SessionAccess {
     /// @throws HttpRefusal 401 unless the caller is a teacher
     public void requireTeacher(Call call) throws IOException {
         if (role(call) != VisitorRole.TEACHER) {
-            throw new HttpRefusal(401, "only a teacher may do this: use the link that panal play printed");
+            throw new HttpRefusal(401, RequestText.TEACHERS_ONLY.format());
         }
     }
 
@@ -63,7 +64,7 @@ public final class SessionAccess {
     /// @throws HttpRefusal 401 if the caller may not create sessions
     public void requireTeacherOrStudent(Call call) throws IOException {
         if (!role(call).canCreateSessions()) {
-            throw new HttpRefusal(401, "this playground belongs to somebody else: ask its owner for a link");
+            throw new HttpRefusal(401, RequestText.PLAYGROUND_OF_ANOTHER.format());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.panal.web.server;
 
+import io.panal.api.reason.EditorText;
+import io.panal.api.reason.OutputLine;
 import io.panal.api.reason.RefusalText;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.RefusedException;
@@ -14,6 +16,7 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.web.cluster.Deployment;
+import io.panal.web.cluster.ReasonJson;
 import io.panal.web.http.JsonRecords;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,6 +30,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The HTTP endpoints that read, diff, deploy, adjust and remove stacks, using the code of the commands. All are
 /// denied to read-only users.
@@ -97,7 +102,7 @@ final class StackRoutes implements RouteGroup {
             String subject = Objects.requireNonNullElse(name, "");
             String text = Objects.requireNonNullElse(value, "");
             if (text.length() > FILE_LENGTH_MAX) {
-                throw new HttpRefusal(413, "the page takes %d characters at most".formatted(FILE_LENGTH_MAX));
+                throw new HttpRefusal(413, EditorText.VALUE_TOO_LONG_FOR_PAGE.format(FILE_LENGTH_MAX));
             }
             return switch (Objects.requireNonNullElse(action, "")) {
                 case "promote" -> new Adjustment.Promote(requireStackName(subject));
@@ -172,6 +177,8 @@ final class StackRoutes implements RouteGroup {
                 Map.of(
                         "effect",
                         effect,
+                        "differenceLines",
+                        ReasonJson.of(OutputLine.recoverDifference(effect.difference())),
                         "warnings",
                         warnings.toString(StandardCharsets.UTF_8).lines().toList()));
     }
@@ -213,8 +220,24 @@ final class StackRoutes implements RouteGroup {
         StackKey stack = authorizeChange(call);
         StackEditing.Change change =
                 JsonRecords.read(call.exchange(), ChangeRequest.class).toChange(stack);
-        JsonRecords.respond(
-                call.exchange(), 200, run(access.manager(call), session -> new StackEditing(session).review(change)));
+        StackEditing.Review review = run(access.manager(call), session -> new StackEditing(session).review(change));
+        ObjectNode json = JsonRecords.JSON.valueToTree(review);
+        json.set("problems", explain(review.problems()));
+        json.set("warnings", explain(review.warnings()));
+        json.set("differenceLines", ReasonJson.of(OutputLine.recoverDifference(review.difference())));
+        JsonRecords.respond(call.exchange(), 200, json);
+    }
+
+    /// Returns each note with the kinds of its lines.
+    private static ArrayNode explain(List<EditedComposeFile.Note> notes) {
+        ArrayNode json = JsonRecords.JSON.createArrayNode();
+        for (EditedComposeFile.Note note : notes) {
+            json.addObject()
+                    .put("line", note.line())
+                    .put("text", note.text())
+                    .set("lines", ReasonJson.of(OutputLine.recoverMessages(note.text())));
+        }
+        return json;
     }
 
     /// Starts deploying a reviewed compose file in the background.
@@ -264,7 +287,11 @@ final class StackRoutes implements RouteGroup {
         } catch (CommandFailure failed) {
             throw new HttpRefusal(409, output.toString(StandardCharsets.UTF_8) + failed.text());
         }
-        JsonRecords.respond(call.exchange(), 200, Map.of("output", output.toString(StandardCharsets.UTF_8)));
+        String text = output.toString(StandardCharsets.UTF_8);
+        JsonRecords.respond(
+                call.exchange(),
+                200,
+                Map.of("output", text, "outputLines", ReasonJson.of(OutputLine.recoverMessages(text))));
     }
 
     /// Returns the stack from the request's path, if the caller may deploy that stack.

@@ -2,6 +2,7 @@ package io.panal.core.access;
 
 import io.panal.api.codec.Codec;
 import io.panal.api.model.Settings;
+import io.panal.api.reason.RightsText;
 import io.panal.api.setting.Access;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -156,6 +157,6 @@ final class AllowedFields {
                         .map(label -> label.access().right())
                         .equals(Optional.of(Access.Right.DEPLOY)))
                 .findFirst()
-                .map("the unknown or reserved label "::concat);
+                .map(RightsText.RESERVED_LABEL::format);
     }
 }

@@ -20,6 +20,7 @@ import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
 import io.panal.api.reason.AccessText;
+import io.panal.api.reason.RightsText;
 import io.panal.api.text.Printable;
 import io.panal.api.text.StackPatterns;
 import io.panal.core.expansion.ExpansionBudget;
@@ -112,8 +113,9 @@ public final class Deployer {
         }
         return Optional.of(
                 stack.isEmpty()
-                        ? adminOnlyMessage("an object without the label " + Deployment.STACK)
-                                + ". Add `--label %s=STACK`, as `stack deploy` does".formatted(Deployment.STACK)
+                        ? RightsText.ADD_STACK_LABEL.format(
+                                adminOnlyMessage(RightsText.OBJECT_WITHOUT_LABEL.format(Deployment.STACK)),
+                                Deployment.STACK)
                         : missingGrantMessage(
                                 AccessText.USE_OF_ROLE.format(stack), AccessText.GRANT_DEPLOY.format(stack)));
     }
@@ -132,8 +134,7 @@ public final class Deployer {
             case Task task -> refusalOfTask(task, new ServiceRights(this, view, stack));
             case Volume volume
             when !ownsVolume(volume.name()) ->
-                Optional.of(adminOnlyMessage(
-                        "volume %s while a service outside this user's stacks mounts it".formatted(volume.name())));
+                Optional.of(adminOnlyMessage(RightsText.VOLUME_MOUNTED_OUTSIDE.format(volume.name())));
             case Volume volume ->
                 view.servicesMounting(volume.name()).stream()
                         .flatMap(service -> refusalToUse(service).stream())
@@ -141,7 +142,7 @@ public final class Deployer {
             case Secret secret
             when !secret.isOfDeployer()
                     && ReceiverRights.hasReceiverLabel(secret.spec().labels()) ->
-                Optional.of(adminOnlyMessage("an administrator's receiver of alerts"));
+                Optional.of(adminOnlyMessage(RightsText.RECEIVER_OF_ADMINISTRATOR.format()));
             case Secret secret ->
                 AllowedFields.findForbiddenLabel(secret.spec().labels()).map(this::adminOnlyMessage);
             case Stored<?> _ -> Optional.empty();
@@ -170,7 +171,7 @@ public final class Deployer {
     private Optional<String> refusalOfTask(Task task, ServiceRights rights) {
         Optional<Service> service = view.services().find(task.serviceId());
         if (service.isEmpty()) {
-            return Optional.of(adminOnlyMessage("a task of a removed service"));
+            return Optional.of(adminOnlyMessage(RightsText.TASK_OF_REMOVED_SERVICE.format()));
         }
         Revision revision = view.revisionOf(task);
         var asService = new ServiceSpec(
@@ -199,9 +200,8 @@ public final class Deployer {
             boolean isOwn = name.startsWith(stack + "_") && !hasForeignStackPrefix(name, stack.length() + 1);
             return isOwn
                     ? Optional.empty()
-                    : Optional.of(adminOnlyMessage("the Name " + name)
-                            + ". Names in this stack begin with %s_, and not with the name of another stack"
-                                    .formatted(stack));
+                    : Optional.of(RightsText.NAMES_BEGIN_WITH_STACK.format(
+                            adminOnlyMessage(RightsText.THE_NAME.format(name)), stack));
         });
     }
 
@@ -241,7 +241,7 @@ public final class Deployer {
     private Optional<String> refusalOfStackChange(Stored<?> object, Map<String, String> labels) {
         return Stacks.of(labels).equals(Stacks.of(object, view))
                 ? Optional.empty()
-                : Optional.of(adminOnlyMessage("another value in the label " + Deployment.STACK));
+                : Optional.of(adminOnlyMessage(RightsText.OTHER_LABEL_VALUE.format(Deployment.STACK)));
     }
 
     /// Returns a denial if a service with this spec would exceed a quota of this user.
@@ -279,13 +279,12 @@ public final class Deployer {
     /// byte limit.
     public Optional<String> refusalOfSize(Object spec) {
         if (Codec.BINARY.write(spec).length > StackLimit.SPEC_BYTES.max()) {
-            return Optional.of(
-                    adminOnlyMessage("a spec of more than %d KiB".formatted(StackLimit.SPEC_BYTES.max() >> 10)));
+            return Optional.of(adminOnlyMessage(RightsText.SPEC_TOO_LARGE.format(StackLimit.SPEC_BYTES.max() >> 10)));
         }
         long values = (spec instanceof ServiceSpec service ? service.measure() : HeapSize.of(spec)).values();
         return values > StackLimit.SPEC_VALUES.max()
-                ? Optional.of(adminOnlyMessage(
-                        "a spec of more than %d list entries and labels".formatted(StackLimit.SPEC_VALUES.max())))
+                ? Optional.of(
+                        adminOnlyMessage(RightsText.SPEC_WITH_TOO_MANY_VALUES.format(StackLimit.SPEC_VALUES.max())))
                 : Optional.empty();
     }
 
@@ -300,8 +299,7 @@ public final class Deployer {
                         .allMatch(service -> view.countOf(service.id()).running() == 0)
                 && use.isPinned()
                 && unclaimed.isKnown(use.name())) {
-            return Optional.of(adminOnlyMessage(
-                    "volume %s in ContainerSpec.Mounts, which a node has from before".formatted(use.name())));
+            return Optional.of(adminOnlyMessage(RightsText.VOLUME_FROM_BEFORE.format(use.name())));
         }
         return mounting.isEmpty() && view.volumeNamed(use.name()).isEmpty()
                 ? refusalOfName(use.name(), use.labels())
@@ -325,10 +323,10 @@ public final class Deployer {
         if (unclaimed.isKnown(name)
                 || !ownsVolume(name)
                 || !view.servicesMounting(name).isEmpty()) {
-            return Optional.of(adminOnlyMessage("volume %s, which exists or is mounted already".formatted(name)));
+            return Optional.of(adminOnlyMessage(RightsText.VOLUME_EXISTS_ALREADY.format(name)));
         }
         if (view.inStack(Kind.VOLUME, stack).size() >= StackLimit.VOLUMES.max()) {
-            return Optional.of(adminOnlyMessage("more than %d volumes in a stack".formatted(StackLimit.VOLUMES.max())));
+            return Optional.of(adminOnlyMessage(RightsText.TOO_MANY_STACK_VOLUMES.format(StackLimit.VOLUMES.max())));
         }
         return refusalOfName(name, Map.of(Deployment.STACK, stack))
                 .or(() -> new VolumeRights(this).refusalOfDerivedNames(List.of(name), stack));
@@ -351,7 +349,7 @@ public final class Deployer {
                 .map(ContainerSpec.Mount::source)
                 .toList());
         return grows && names.size() > StackLimit.VOLUMES.max()
-                ? Optional.of(adminOnlyMessage("more than %d volumes in a stack".formatted(StackLimit.VOLUMES.max())))
+                ? Optional.of(adminOnlyMessage(RightsText.TOO_MANY_STACK_VOLUMES.format(StackLimit.VOLUMES.max())))
                 : Optional.empty();
     }
 
@@ -369,7 +367,7 @@ public final class Deployer {
                                         .sum()
                         > StackLimit.ROUTES.max();
         return isTooMany
-                ? Optional.of(adminOnlyMessage("more than %d routes in a stack".formatted(StackLimit.ROUTES.max())))
+                ? Optional.of(adminOnlyMessage(RightsText.TOO_MANY_STACK_ROUTES.format(StackLimit.ROUTES.max())))
                 : Optional.empty();
     }
 
@@ -386,8 +384,7 @@ public final class Deployer {
                         .anyMatch(asker -> Stacks.of(asker, view).equals(stack)
                                 && refusalToUse(asker).isPresent()))
                 .findFirst()
-                .map(name -> adminOnlyMessage(
-                        "the name %s, by which an administrator's service calls its auth service".formatted(name)));
+                .map(name -> adminOnlyMessage(RightsText.NAME_OF_AUTH_SERVICE.format(name)));
     }
 
     /// Returns all objects of a kind in the stack that the labels name.
@@ -409,16 +406,16 @@ public final class Deployer {
     /// stack. Empty if allowed.
     private Optional<String> forbiddenPart(Network.NetworkSpec spec) {
         if (!spec.driver().equals("overlay")) {
-            return Optional.of("another Driver than overlay");
+            return Optional.of(RightsText.DRIVER_OTHER_THAN_OVERLAY.format());
         }
         for (String key : spec.options().keySet()) {
             if (!key.equals("encrypted")) {
-                return Optional.of("Options " + key);
+                return Optional.of(RightsText.NETWORK_OPTION.format(key));
             }
         }
         boolean isFull = inStack(Kind.NETWORK, spec.labels()).count() >= StackLimit.NETWORKS.max();
         return isFull
-                ? Optional.of("more than %d networks in a stack".formatted(StackLimit.NETWORKS.max()))
+                ? Optional.of(RightsText.TOO_MANY_STACK_NETWORKS.format(StackLimit.NETWORKS.max()))
                 : Optional.empty();
     }
 
@@ -428,8 +425,7 @@ public final class Deployer {
                 .or(() -> new ReceiverRights(this)
                         .refusal(Secret.create(new Id<>("new"), spec).markCreatedByDeployer()))
                 .or(() -> view.secretNamed(spec.name()).isEmpty() && isReferencedByForeignLabel(spec.name())
-                        ? Optional.of(adminOnlyMessage(
-                                "the Name %s, which a label of somebody else would then mean".formatted(spec.name())))
+                        ? Optional.of(adminOnlyMessage(RightsText.NAME_IN_FOREIGN_LABEL.format(spec.name())))
                         : Optional.empty());
     }
 
@@ -475,11 +471,11 @@ public final class Deployer {
                 .or(() -> refusalOfSize(labels))
                 .or(() -> AllowedFields.findForbiddenLabel(labels)
                         .or(() -> isTooMuch
-                                ? Optional.of("more than %d secrets and configs, or %d MiB of them, in a stack"
-                                        .formatted(StackLimit.FILES.max(), StackLimit.FILE_BYTES.max() >> 20))
+                                ? Optional.of(RightsText.TOO_MANY_STACK_FILES.format(
+                                        StackLimit.FILES.max(), StackLimit.FILE_BYTES.max() >> 20))
                                 : Optional.empty())
                         .or(() -> isBackupRepositoryName(name, Stacks.of(labels))
-                                ? Optional.of("the Name %s, which stands for a repository of backups".formatted(name))
+                                ? Optional.of(RightsText.NAME_OF_REPOSITORY.format(name))
                                 : Optional.empty())
                         .map(this::adminOnlyMessage));
     }

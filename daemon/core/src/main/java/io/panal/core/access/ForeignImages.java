@@ -8,6 +8,7 @@ import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TaskStatus;
 import io.panal.api.model.User;
 import io.panal.api.reason.AccessText;
+import io.panal.api.reason.RightsText;
 import io.panal.api.text.ImageNames;
 import io.panal.api.text.StackImageNames;
 import io.panal.core.store.StackHistory;
@@ -31,8 +32,7 @@ public final class ForeignImages {
         }
         String source = promotedFrom(service.spec().taskTemplate());
         if (!source.isEmpty() && !view.supports(Feature.PROMOTED_IMAGES)) {
-            return Optional.of("a promoted image needs Panal %s on all nodes: upgrade them first"
-                    .formatted(Feature.PROMOTED_IMAGES.release()));
+            return Optional.of(RightsText.PROMOTION_NEEDS_RELEASE.format(Feature.PROMOTED_IMAGES.release()));
         }
         String image = service.spec().taskTemplate().image();
         String stack = Stacks.of(service.spec().labels());
@@ -43,12 +43,8 @@ public final class ForeignImages {
                         .filter(owner -> !owner.equals(stack) && !owner.equals(source))
                         .isPresent();
         return isForeign
-                ? Optional.of(
-                        "the image %s was built for another stack, and cannot run in a service that a deployer has written: build it in stack %s, bring it with `panal stack promote`, take it from a registry, or leave service %s to administrators"
-                                .formatted(
-                                        ImageNames.withoutDigest(image),
-                                        stack,
-                                        service.spec().name()))
+                ? Optional.of(RightsText.IMAGE_OF_OTHER_STACK.format(
+                        ImageNames.withoutDigest(image), stack, service.spec().name()))
                 : Optional.empty();
     }
 

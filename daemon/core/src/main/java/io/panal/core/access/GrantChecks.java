@@ -6,6 +6,7 @@ import io.panal.api.model.Id;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Settings;
 import io.panal.api.reason.AccessText;
+import io.panal.api.reason.RightsText;
 import io.panal.api.request.Operation;
 import io.panal.api.setting.Grant;
 import io.panal.core.store.View;
@@ -99,7 +100,7 @@ public record GrantChecks(Deployer deployer, String stack) {
     private static Stream<FeatureUse> featuresOfFile(
             String name, Optional<ContainerSpec.Mount.LogDriverLike> templating) {
         return FileTemplate.isTemplate(templating)
-                ? Stream.of(new FeatureUse(Grant.TEMPLATES, "the template " + name))
+                ? Stream.of(new FeatureUse(Grant.TEMPLATES, RightsText.THE_TEMPLATE.format(name)))
                 : Stream.empty();
     }
 

@@ -11,6 +11,7 @@ import io.panal.api.model.Stored;
 import io.panal.api.model.TraefikMiddleware;
 import io.panal.api.model.User;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.RightsText;
 import io.panal.core.store.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,10 +43,8 @@ public final class NameClaims {
                 .filter(dependent -> ServiceBindings.mayReference(dependent, spec, view))
                 .anyMatch(dependent -> deployer.refusalToUse(dependent).isPresent());
         return isClaimed
-                ? Optional.of(deployer.adminOnlyMessage(
-                                "the Name %s, by which somebody else's service calls its auth service or dependency"
-                                        .formatted(name))
-                        + ". Choose another name, or ask an administrator to create this service once")
+                ? Optional.of(RightsText.CHOOSE_ANOTHER_NAME.format(
+                        deployer.adminOnlyMessage(RightsText.NAME_CALLED_BY_OTHERS.format(name))))
                 : Optional.empty();
     }
 
@@ -64,8 +63,7 @@ public final class NameClaims {
             Optional<String> used =
                     usedMiddlewares(other.spec()).filter(added::contains).findFirst();
             if (used.isPresent() && deployer.refusalToUse(other).isPresent()) {
-                return Optional.of(deployer.adminOnlyMessage(
-                        "the middleware %s, which guards an administrator's service".formatted(used.get())));
+                return Optional.of(deployer.adminOnlyMessage(RightsText.GUARDING_MIDDLEWARE.format(used.get())));
             }
         }
         return Optional.empty();
@@ -128,8 +126,7 @@ public final class NameClaims {
                 .filter(network -> isOfOtherDeployers(network, stack, view))
                 .findFirst()
                 .map(network ->
-                        "network %s was replaced by one of stack %s: check it, and deploy the release's file instead"
-                                .formatted(network.spec().name(), Stacks.of(network, view)));
+                        RightsText.NETWORK_WAS_REPLACED.format(network.spec().name(), Stacks.of(network, view)));
     }
 
     /// Warns about each referenced object, such as a network or secret, that is controlled by another stack's
@@ -165,13 +162,8 @@ public final class NameClaims {
 
     /// Formats the warning that a service relies on an object controlled by another stack's deployers.
     private static String describeUse(ServiceSpec spec, Stored<?> object, View view) {
-        return "service %s uses %s, which belongs to stack %s: the deployers of that stack control it%s. An administrator accepts this with the service's label %s=true"
-                .formatted(
-                        spec.name(),
-                        Stacks.nameOf(object, view),
-                        Stacks.of(object, view),
-                        object instanceof Volume ? ", and can no longer change their services that mount it" : "",
-                        Label.TRUST_DEPLOYERS);
+        return (object instanceof Volume ? RightsText.DEPLOYERS_CONTROL_VOLUME : RightsText.DEPLOYERS_CONTROL_OBJECT)
+                .format(spec.name(), Stacks.nameOf(object, view), Stacks.of(object, view), Label.TRUST_DEPLOYERS);
     }
 
     /// Returns the existing services, networks, volumes, secrets and configs that a service spec refers to.

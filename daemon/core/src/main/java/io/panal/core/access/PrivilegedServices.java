@@ -6,6 +6,7 @@ import io.panal.api.model.Label;
 import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.User;
+import io.panal.api.reason.RightsText;
 import io.panal.api.text.Printable;
 import io.panal.api.text.StackPatterns;
 import io.panal.core.store.View;
@@ -81,11 +82,8 @@ public final class PrivilegedServices {
             return Optional.empty();
         }
         return findPrivilege(spec, view)
-                .map(privilege -> ("service %s is privileged (%s), and %s may deploy its stack. "
-                                + "A deployer can read its logs, its environment and the stack's secrets, reach it on the stack's networks, "
-                                + "and replace the services that it relies on; that can lead to root on its node. "
-                                + "Move it to a stack without deployers, or accept this with the service's label %s=true")
-                        .formatted(spec.name(), Printable.line(privilege, 200), deployers, Label.TRUST_DEPLOYERS));
+                .map(privilege -> RightsText.PRIVILEGED_BESIDE_DEPLOYERS.format(
+                        spec.name(), Printable.line(privilege, 200), deployers, Label.TRUST_DEPLOYERS));
     }
 
     /// Describes the first admin-only setting of a service, such as a bind mount or the host network.

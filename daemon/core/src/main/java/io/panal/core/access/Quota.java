@@ -6,6 +6,8 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.User;
+import io.panal.api.reason.ReasonKind;
+import io.panal.api.reason.RightsText;
 import io.panal.core.store.View;
 import java.math.BigDecimal;
 import java.util.Locale;
@@ -32,10 +34,10 @@ enum Quota {
             return Optional.empty();
         }
         if (limitPerTask(spec.taskTemplate()) <= 0) {
-            return Optional.of(deployer.adminOnlyMessage(
-                            "a service without a limit, because of the quota " + formatCliOption(quotaLimit))
-                    + ". Set deploy.resources.limits."
-                    + (this == CPUS ? "cpus, or --limit-cpu" : "memory, or --limit-memory"));
+            return Optional.of(RightsText.SET_RESOURCE_LIMIT.format(
+                    deployer.adminOnlyMessage(RightsText.SERVICE_WITHOUT_LIMIT.format(formatCliOption(quotaLimit))),
+                    this == CPUS ? "cpus" : "memory",
+                    this == CPUS ? "cpu" : "memory"));
         }
         if (view.services()
                 .find(id)
@@ -51,15 +53,14 @@ enum Quota {
                         .filter(other -> !other.id().equals(id))
                         .mapToDouble(other -> chargedUsage(other, view))
                         .sum();
-        String noun = switch (this) {
-            case TASKS -> "Replicas";
-            case CPUS -> "CPUs";
-            case MEMORY -> "of memory";
+        ReasonKind excess = switch (this) {
+            case TASKS -> RightsText.REPLICAS_OVER_QUOTA;
+            case CPUS -> RightsText.CPUS_OVER_QUOTA;
+            case MEMORY -> RightsText.MEMORY_OVER_QUOTA;
         };
         return stackUsage > (double) quotaLimit
                 ? Optional.of(deployer.missingGrantMessage(
-                        "%s %s in stack %s, whose limit is %s"
-                                .formatted(formatAmount((long) stackUsage), noun, stack, formatAmount(quotaLimit)),
+                        excess.format(formatAmount((long) stackUsage), stack, formatAmount(quotaLimit)),
                         formatCliOption((long) stackUsage)))
                 : Optional.empty();
     }

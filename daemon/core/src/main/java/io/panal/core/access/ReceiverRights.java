@@ -5,6 +5,7 @@ import io.panal.api.model.AlertFormat;
 import io.panal.api.model.Label;
 import io.panal.api.model.Secret;
 import io.panal.api.model.Settings;
+import io.panal.api.reason.RightsText;
 import io.panal.api.setting.LabelPlace;
 import io.panal.api.setting.Setting;
 import io.panal.core.store.View;
@@ -50,8 +51,7 @@ record ReceiverRights(Deployer deployer) {
             return Optional.empty();
         }
         if (!deployer.view().supports(Feature.DEPLOYER_RECEIVERS)) {
-            return Optional.of("a deployer's receiver needs Panal %s on all nodes: upgrade them first"
-                    .formatted(Feature.DEPLOYER_RECEIVERS.release()));
+            return Optional.of(RightsText.RECEIVER_NEEDS_RELEASE.format(Feature.DEPLOYER_RECEIVERS.release()));
         }
         return findExcess(secret).map(deployer::adminOnlyMessage);
     }
@@ -63,20 +63,19 @@ record ReceiverRights(Deployer deployer) {
         String url = new String(Base64.getMimeDecoder().decode(secret.spec().data()), StandardCharsets.UTF_8).strip();
         String format = secret.spec().labels().getOrDefault(Label.ALERT_FORMAT.key(), "");
         if (!secret.isOfDeployer()) {
-            return Optional.of("an administrator's secret as a receiver of alerts");
+            return Optional.of(RightsText.SECRET_AS_RECEIVER.format());
         }
         if (!stack.equals(secret.spec().labels().get(Label.ALERT_STACKS.key()))) {
-            return Optional.of("a receiver of alerts for anything but its own stack " + stack);
+            return Optional.of(RightsText.RECEIVER_FOR_OTHER_STACKS.format(stack));
         }
         if (!HOSTED_CHAT.matcher(url).matches()) {
-            return Optional.of(
-                    "a receiver of alerts other than the HTTPS URL of Slack, Teams, Discord, Google Chat, Telegram or ntfy.sh");
+            return Optional.of(RightsText.RECEIVER_OF_OTHER_KIND.format());
         }
         if (Settings.of(secret.spec().labels(), LabelPlace.SECRET)
                 .find(Label.ALERT_FORMAT)
                 .filter(FORMATS_OF_MONITORS::contains)
                 .isPresent()) {
-            return Optional.of("the format " + format);
+            return Optional.of(RightsText.THE_FORMAT.format(format));
         }
         long others = view.alertSecrets().stream()
                 .filter(other -> !other.id().equals(secret.id())
@@ -84,6 +83,6 @@ record ReceiverRights(Deployer deployer) {
                 .count();
         return others < RECEIVERS_MAX
                 ? Optional.empty()
-                : Optional.of("more than %d receivers of alerts in a stack".formatted(RECEIVERS_MAX));
+                : Optional.of(RightsText.TOO_MANY_STACK_RECEIVERS.format(RECEIVERS_MAX));
     }
 }

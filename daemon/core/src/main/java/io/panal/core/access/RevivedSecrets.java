@@ -3,6 +3,7 @@ package io.panal.core.access;
 import io.panal.api.model.Secret;
 import io.panal.api.model.StackRecord;
 import io.panal.api.reason.AccessText;
+import io.panal.api.reason.RightsText;
 import io.panal.core.store.StackHistory;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,7 @@ public final class RevivedSecrets {
                         .equals(Optional.of(spec)))
                 .findFirst()
                 .map(spec -> deployer.missingGrantMessage(
-                        "the administrator's pruned secret %s, which release %d needs".formatted(spec.name(), release),
+                        RightsText.PRUNED_SECRET.format(spec.name(), release),
                         AccessText.GRANT_SECRETS.format(spec.name())));
     }
 }

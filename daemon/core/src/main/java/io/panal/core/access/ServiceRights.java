@@ -18,6 +18,7 @@ import io.panal.api.model.TaskSpec;
 import io.panal.api.model.User;
 import io.panal.api.model.VolumeUse;
 import io.panal.api.reason.AccessText;
+import io.panal.api.reason.RightsText;
 import io.panal.api.setting.LabelPlace;
 import io.panal.api.setting.Setting;
 import io.panal.core.store.View;
@@ -46,7 +47,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .or(() -> spec.extensions()
                         .schedule()
                         .filter(schedule -> schedule.overlapPolicy() == ServiceExtensions.Overlap.ALLOW)
-                        .map(_ -> "a schedule whose runs overlap"))
+                        .map(_ -> RightsText.OVERLAPPING_SCHEDULE.format()))
                 .map(deployer::adminOnlyMessage)
                 .or(() -> refusalOfExtensions(spec.extensions().taskExtensions()))
                 .or(() -> spec.taskTemplate().containerSpec().flatMap(this::refusalOfContainer))
@@ -76,15 +77,15 @@ record ServiceRights(Deployer deployer, View view, String stack) {
     Optional<String> refusalOfExtensions(Optional<TaskExtensions> requested) {
         return requested
                 .flatMap(ServiceRights::forbiddenExtension)
-                .map(field -> deployer.adminOnlyMessage("the label " + field));
+                .map(field -> deployer.adminOnlyMessage(AccessText.USE_OF_LABEL.format(field)));
     }
 
     /// Names the first admin-only field in a task's hooks or host options, with the label that sets the field.
     static Optional<String> forbiddenExtension(TaskExtensions task) {
         return AllowedFields.findForbiddenField(task.hooks(), AllowedFields.HOOK_FIELDS)
-                .map(field -> Label.HOOKS + " with " + field)
+                .map(field -> RightsText.LABEL_WITH_FIELD.format(Label.HOOKS, field))
                 .or(() -> AllowedFields.findForbiddenField(task.host(), AllowedFields.HOST_CONFIG_FIELDS)
-                        .map(field -> Label.HOST + " with " + field));
+                        .map(field -> RightsText.LABEL_WITH_FIELD.format(Label.HOST, field)));
     }
 
     /// Returns a denial if a container's labels, mounts, secrets or configs exceed the user's rights.
@@ -102,11 +103,11 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         .findFirst())
                 .or(() -> spec.labels().getOrDefault(Deployment.STACK, stack).equals(stack)
                         ? Optional.empty()
-                        : Optional.of("another " + Deployment.STACK))
-                .map(label -> label + " in ContainerSpec.Labels")
+                        : Optional.of(RightsText.ANOTHER_LABEL_VALUE.format(Deployment.STACK)))
+                .map(label -> RightsText.IN_CONTAINER_LABELS.format(label))
                 .or(() -> targets.filter(FORBIDDEN_TARGET.asMatchPredicate())
                         .findFirst()
-                        .map("a mount's or file's Target "::concat))
+                        .map(RightsText.TARGET_OF_MOUNT::format))
                 .map(deployer::adminOnlyMessage)
                 .or(() -> firstRefusal(spec.mounts().stream(), this::refusalOfMount))
                 .or(() -> firstRefusal(
@@ -119,9 +120,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                                 .filter(config -> !deployer.owns(config))
                                 .isPresent())
                         .findFirst()
-                        .map(reference ->
-                                deployer.adminOnlyMessage("another stack's config in ContainerSpec.Configs (%s)"
-                                        .formatted(reference.configName()))));
+                        .map(reference -> deployer.adminOnlyMessage(
+                                RightsText.CONFIG_OF_OTHER_STACK.format(reference.configName()))));
     }
 
     /// Returns a denial if a mount exceeds the user's rights, for example by driver options or another stack's
@@ -130,7 +130,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
         Map<String, String> labels = mount.volumeLabels();
         String name = mount.source();
         if (mount.type().isEmpty() || (name + mount.target() + Stacks.of(labels)).contains("{{")) {
-            return Optional.of(deployer.adminOnlyMessage("a template, or no Type, in ContainerSpec.Mounts"));
+            return Optional.of(deployer.adminOnlyMessage(RightsText.MOUNT_WITH_TEMPLATE.format()));
         }
         if (mount.volumeOptions()
                 .flatMap(ContainerSpec.Mount.VolumeOptions::driverConfig)
@@ -143,13 +143,11 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                     && name.startsWith(stack + "_")
                     && Stacks.of(labels).equals(stack);
             if (isOwn && !deployer.ownsVolume(name)) {
-                return Optional.of(deployer.adminOnlyMessage(
-                        "volume %s in ContainerSpec.Mounts, which another stack owns or mounts too".formatted(name)));
+                return Optional.of(deployer.adminOnlyMessage(RightsText.VOLUME_OF_OTHER_STACK.format(name)));
             }
             if (!isOwn) {
-                return Optional.of(deployer.adminOnlyMessage("volume %s in ContainerSpec.Mounts".formatted(name))
-                        + ". A stack's own volume is named %1$s_..., is mounted with the label %2$s=%1$s, and by no other stack"
-                                .formatted(stack, Deployment.STACK));
+                return Optional.of(RightsText.OWN_VOLUMES_ARE_NAMED.format(
+                        deployer.adminOnlyMessage(RightsText.VOLUME_IN_MOUNTS.format(name)), stack, Deployment.STACK));
             }
         }
         return AllowedFields.findForbiddenLabel(labels)
@@ -165,7 +163,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
     private Optional<String> refusalOfRepository(String name) {
         String field = AccessText.USE_OF_REPOSITORY.format(name, Label.BACKUP_TO);
         if (candidateSecrets(name).anyMatch(secret -> !Stacks.of(secret, view).isEmpty())) {
-            return Optional.of(deployer.adminOnlyMessage("a stack's secret as " + field));
+            return Optional.of(deployer.adminOnlyMessage(RightsText.STACK_SECRET_AS.format(field)));
         }
         return grants().repositories().contains(name)
                 ? Optional.empty()
@@ -222,14 +220,14 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .filter(network -> !deployer.owns(network))
                 .flatMap(
                         _ -> requested.aliases().stream().filter(isOwn.negate()).findFirst())
-                .map(alias -> deployer.adminOnlyMessage("%s among the Aliases in a shared network".formatted(alias)));
+                .map(alias -> deployer.adminOnlyMessage(RightsText.ALIAS_IN_SHARED_NETWORK.format(alias)));
     }
 
     /// Returns a denial unless a published port has an explicit number that is granted to the user.
     private Optional<String> refusalOfPort(PortConfig port) {
         String number = Integer.toString(port.publishedPort());
         if (port.publishedPort() == 0) {
-            return Optional.of(deployer.adminOnlyMessage("EndpointSpec.Ports without a PublishedPort"));
+            return Optional.of(deployer.adminOnlyMessage(RightsText.PORT_WITHOUT_NUMBER.format()));
         }
         return grants().ports().contains(number)
                 ? Optional.empty()
@@ -250,7 +248,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         isTraefikLabel(label) && label.toLowerCase(Locale.ROOT).endsWith(".rule"))
                 .count();
         if (rules > spec.routeClaim().routers().size()) {
-            return Optional.of(deployer.adminOnlyMessage("a rule in Traefik's labels from which Panal takes no route"));
+            return Optional.of(deployer.adminOnlyMessage(RightsText.UNUSABLE_TRAEFIK_RULE.format()));
         }
         return Stream.concat(
                         RouteLink.DEFINES.namesOf(spec),
@@ -259,8 +257,8 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         || !view.servicesLinked(RouteLink.DEFINES, name).stream()
                                 .allMatch(deployer::owns))
                 .findFirst()
-                .map(name -> deployer.adminOnlyMessage("the middleware %s in Traefik's labels".formatted(name))
-                        + ". A stack's own are named %s-...".formatted(stack));
+                .map(name -> RightsText.OWN_MIDDLEWARES_ARE_NAMED.format(
+                        deployer.adminOnlyMessage(RightsText.TRAEFIK_MIDDLEWARE.format(name)), stack));
     }
 
     /// Returns a denial if a service's HTTPS routes use a hostname, secret or auth service outside the user's
@@ -268,10 +266,11 @@ record ServiceRights(Deployer deployer, View view, String stack) {
     private Optional<String> refusalOfRoutes(ServiceSpec spec) {
         RouteClaim claim = spec.routeClaim();
         if (claim.hosts().contains(Route.DEFAULT_CERTIFICATE_HOST)) {
-            return Optional.of(deployer.adminOnlyMessage("the host name " + Route.DEFAULT_CERTIFICATE_HOST));
+            return Optional.of(
+                    deployer.adminOnlyMessage(RightsText.THE_HOST_NAME.format(Route.DEFAULT_CERTIFICATE_HOST)));
         }
         if (claim.hosts().contains(Route.ANY_HOST)) {
-            return Optional.of(deployer.adminOnlyMessage("a rule without Host in Traefik's labels"));
+            return Optional.of(deployer.adminOnlyMessage(RightsText.TRAEFIK_RULE_WITHOUT_HOST.format()));
         }
         return Stream.concat(
                         claim.routes().stream(), claim.routers().stream().flatMap(router -> router.routes().stream()))
@@ -280,13 +279,16 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .findFirst()
                 .map(host -> deployer.missingGrantMessage(
                         AccessText.USE_OF_HOST.format(
-                                host, claim.isOfTraefik() ? "Traefik's labels" : "the label " + Label.HTTPS),
+                                host,
+                                claim.isOfTraefik()
+                                        ? RightsText.TRAEFIK_LABELS.format()
+                                        : AccessText.USE_OF_LABEL.format(Label.HTTPS)),
                         AccessText.GRANT_NAMES.format(host)))
                 .or(() -> firstRefusal(
                         Settings.SERVICE_SECRETS.stream(),
                         label -> firstRefusal(
                                 spec.settings().find(label).stream().flatMap(this::candidateSecrets),
-                                secret -> refusalOfSecret("the label " + label, secret))))
+                                secret -> refusalOfSecret(AccessText.USE_OF_LABEL.format(label), secret))))
                 .or(() -> firstRefusal(
                         RouteLink.ASKS.namesOf(spec), name -> refusalOfServiceReference(Label.HTTPS_AUTH, name)));
     }
@@ -302,7 +304,6 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         .allMatch(deployer::owns);
         return isOwn
                 ? Optional.empty()
-                : Optional.of(
-                        deployer.adminOnlyMessage("another stack's service %s in the label %s".formatted(name, label)));
+                : Optional.of(deployer.adminOnlyMessage(RightsText.SERVICE_OF_OTHER_STACK.format(name, label)));
     }
 }

@@ -4,6 +4,7 @@ import io.panal.api.model.Node;
 import io.panal.api.model.Service;
 import io.panal.api.model.User;
 import io.panal.api.reason.AccessText;
+import io.panal.api.reason.RightsText;
 import io.panal.api.text.Sizes;
 import io.panal.api.text.StackPatterns;
 import io.panal.core.store.Footprint;
@@ -87,8 +88,7 @@ public record StackMemory(long stateBytes, long shareBytes) {
                 .count();
         if (stacks.size() - named > StackLimit.STACKS.max()
                 && stacks.size() > before.expandStacks(user.rights().deploy()).size()) {
-            return Optional.of("user %s has %d stacks by a pattern, and gets no more: remove one with its volumes"
-                    .formatted(user.name(), StackLimit.STACKS.max()));
+            return Optional.of(RightsText.TOO_MANY_STACKS_BY_PATTERN.format(user.name(), StackLimit.STACKS.max()));
         }
         return stacks.stream()
                 .flatMap(stack -> memory.findExcess(stack, user, isUndo, before, after).stream())
@@ -105,8 +105,7 @@ public record StackMemory(long stateBytes, long shareBytes) {
         if (next.values() > Math.max(previous.values(), valuesMax)) {
             return Optional.of(new Deployer(user, before)
                     .missingGrantMessage(
-                            "%d list entries, labels and placeholders in stack %s, whose limit is %d"
-                                    .formatted(next.values(), stack, valuesMax),
+                            RightsText.VALUES_OVER_QUOTA.format(next.values(), stack, valuesMax),
                             "--max-tasks "
                                     + Math.ceilDiv(next.values() * TASKS_PER_VALUES_LIMIT, StackLimit.VALUES.max())));
         }

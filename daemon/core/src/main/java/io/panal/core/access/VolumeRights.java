@@ -10,6 +10,7 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.RightsText;
 import io.panal.core.store.View;
 import io.panal.core.volume.AffectedVolumes;
 import io.panal.core.volume.DerivedNames;
@@ -41,9 +42,11 @@ public record VolumeRights(Deployer deployer) {
         boolean mayStopOutdatedTasks = outdated.values().stream()
                 .allMatch(task -> deployer.refusalToUse(task).isEmpty());
         return findForeign(reach, reach.services(view))
-                .or(() -> mayStopOutdatedTasks ? Optional.empty() : Optional.of("an administrator's task"))
-                .map(foreign -> deployer.adminOnlyMessage(
-                        "volume %s for this, because that also reaches %s".formatted(volume.name(), foreign)))
+                .or(() -> mayStopOutdatedTasks
+                        ? Optional.empty()
+                        : Optional.of(RightsText.TASK_OF_ADMINISTRATOR.format()))
+                .map(foreign ->
+                        deployer.adminOnlyMessage(RightsText.VOLUME_REACHES_FURTHER.format(volume.name(), foreign)))
                 .or(() -> refusalOfDerivedNames(List.of(volume.name()), Stacks.of(volume, view)));
     }
 
@@ -53,7 +56,7 @@ public record VolumeRights(Deployer deployer) {
         View view = deployer.view();
         Optional<Volume> saved = view.volumeNamed(source).filter(deployer::owns);
         if (saved.isEmpty()) {
-            return Optional.of(deployer.adminOnlyMessage("the snapshots of a volume outside this user's stacks"));
+            return Optional.of(deployer.adminOnlyMessage(RightsText.FOREIGN_SNAPSHOTS.format()));
         }
         Optional<Volume> replaced = view.volumeNamed(name).filter(deployer::owns);
         return deployer.refusalToUse(saved.get())
@@ -68,7 +71,8 @@ public record VolumeRights(Deployer deployer) {
                 .filter(service -> !TrialRights.isOpenToDeployers(service)
                         && deployer.refusalToUse(service).isPresent())
                 .findFirst()
-                .map(service -> deployer.adminOnlyMessage("a check that also starts " + describe(service)));
+                .map(service ->
+                        deployer.adminOnlyMessage(RightsText.CHECK_STARTS_FOREIGN_SERVICE.format(describe(service))));
     }
 
     /// Returns a denial if a service spec's change would affect other users' volumes or services. The effect can
@@ -95,9 +99,8 @@ public record VolumeRights(Deployer deployer) {
                 .filter(service -> !direct.contains(service.id()))
                 .toList();
         return findForeign(reach, indirect)
-                .map(foreign -> deployer.adminOnlyMessage(
-                        "new mounts, labels, replicas or placement for service %s, whose volumes move together with %s"
-                                .formatted(spec.name(), foreign)))
+                .map(foreign ->
+                        deployer.adminOnlyMessage(RightsText.VOLUMES_MOVE_WITH_FOREIGN.format(spec.name(), foreign)))
                 .or(() -> refusalOfDerivedNames(mounted, Stacks.of(spec.labels())));
     }
 
@@ -123,7 +126,7 @@ public record VolumeRights(Deployer deployer) {
     /// Describes the first affected volume or service that the deployer may not change, if any.
     private Optional<String> findForeign(AffectedVolumes reach, List<Service> services) {
         if (!reach.volumes(deployer.view()).stream().allMatch(deployer::owns)) {
-            return Optional.of("a volume outside this user's stacks");
+            return Optional.of(RightsText.FOREIGN_VOLUME.format());
         }
         return services.stream()
                 .filter(service -> deployer.refusalToUse(service).isPresent())
@@ -134,9 +137,8 @@ public record VolumeRights(Deployer deployer) {
     /// Describes a service for a denial message, without revealing names outside the user's stacks.
     private String describe(Service service) {
         return deployer.owns(service)
-                ? "service %s, which this user may not change"
-                        .formatted(service.spec().name())
-                : "a service outside this user's stacks";
+                ? RightsText.UNCHANGEABLE_SERVICE.format(service.spec().name())
+                : RightsText.FOREIGN_SERVICE.format();
     }
 
     /// Prevents a deployer from taking a volume name that the swarm may generate, and returns the reason for a
@@ -157,7 +159,7 @@ public record VolumeRights(Deployer deployer) {
                     .findFirst();
             if (derived.isPresent()) {
                 return Optional.of(deployer.adminOnlyMessage(
-                        "volume %s, whose name fits a template of %s".formatted(derived.get(), describe(service))));
+                        RightsText.VOLUME_FITS_TEMPLATE.format(derived.get(), describe(service))));
             }
         }
         return names.stream().flatMap(name -> refusalOfCopy(name).stream()).findFirst();
@@ -167,8 +169,7 @@ public record VolumeRights(Deployer deployer) {
     /// reason for the denial, even if no such copy exists yet.
     Optional<String> refusalOfCopy(String name) {
         return DerivedNames.isCopy(name)
-                ? Optional.of(deployer.adminOnlyMessage(
-                        "volume %s, which is named like the copy that a move or restore leaves".formatted(name)))
+                ? Optional.of(deployer.adminOnlyMessage(RightsText.VOLUME_NAMED_LIKE_COPY.format(name)))
                 : Optional.empty();
     }
 }

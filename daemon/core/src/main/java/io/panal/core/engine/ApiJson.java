@@ -17,6 +17,7 @@ import io.panal.api.model.Stored;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.PullText;
 import io.panal.core.manager.orchestrator.BudgetWaits;
 import io.panal.core.manager.orchestrator.Dependencies;
 import io.panal.core.store.Slots;
@@ -226,9 +227,7 @@ public final class ApiJson {
         }
         if (task.status().hasSubstituteImage() && node.path("Status") instanceof ObjectNode status) {
             status.put(
-                    "Message",
-                    task.status().message()
-                            + "; its image is made from Debian's packages, and is not the official one");
+                    "Message", PullText.IMAGE_IS_SUBSTITUTE.format(task.status().message()));
         }
         node.put("DesiredState", task.desiredState().word());
         if (task.isDesired() && CrashLoop.isLoop(task.pace().crashes()) && !followsRejection(view, task)) {

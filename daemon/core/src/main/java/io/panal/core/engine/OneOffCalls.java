@@ -15,6 +15,7 @@ import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.RequestText;
 import io.panal.api.request.ApiRefusal;
 import io.panal.api.request.RunRequest;
 import io.panal.api.request.ServiceRules;
@@ -58,9 +59,7 @@ final class OneOffCalls {
     static ApiResult run(RequestContext context, String name) {
         View view = context.view();
         if (!view.supports(Feature.ONE_OFF_JOBS)) {
-            throw new ApiRefusal(
-                    501,
-                    "this needs Panal %s on all nodes: upgrade them first".formatted(Feature.ONE_OFF_JOBS.release()));
+            throw new ApiRefusal(501, RequestText.NEEDS_RELEASE_EVERYWHERE.format(Feature.ONE_OFF_JOBS.release()));
         }
         RunRequest request = Codec.JSON.readStrict(context.request().body().getBytes(UTF_8), RunRequest.class);
         Service source = Lookup.service(view, name);

@@ -8,6 +8,7 @@ import io.panal.api.model.Standby;
 import io.panal.api.model.Task;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.RequestText;
 import io.panal.api.request.ApiRefusal;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.VolumeRequest;
@@ -59,8 +60,7 @@ final class PinnedVolumeCalls {
     /// Returns the swarm's volume with this name, or throws a 404 error.
     private static Volume require(View view, String name) {
         return view.volumeNamed(name)
-                .orElseThrow(() -> new ApiRefusal(
-                        404, "volume %s not found: `panal volume ls` lists the pinned volumes".formatted(name)));
+                .orElseThrow(() -> new ApiRefusal(404, RequestText.PINNED_VOLUME_NOT_FOUND.format(name)));
     }
 
     /// Submits a volume operation, such as a move or backup, to the leader, and responds with the resulting ID.

@@ -2,6 +2,7 @@ package io.panal.core.engine;
 
 import io.panal.api.model.Certificate;
 import io.panal.api.model.Label;
+import io.panal.api.reason.RequestText;
 import io.panal.api.route.CertificateSource;
 import io.panal.api.text.Printable;
 import io.panal.core.manager.control.Command;
@@ -30,16 +31,14 @@ final class RouteCalls {
     static ApiResult renewCertificate(String host, View view) {
         Optional<CertificatePlan.Job> job = HostCertificates.of(view).find(host);
         if (job.isEmpty()) {
-            return ApiResult.HttpResult.error(404, "no route has the host name " + Printable.line(host, 253));
+            return ApiResult.HttpResult.error(404, RequestText.NO_ROUTE_FOR_HOST.format(Printable.line(host, 253)));
         }
         Certificate present = job.get().present();
         return switch (job.get().source()) {
             case CertificateSource.None(String reason) -> ApiResult.HttpResult.error(409, reason);
             case CertificateSource.UserSupplied _ ->
                 ApiResult.HttpResult.error(
-                        409,
-                        "%s has your own certificate: create a new secret, and name it in the label %s"
-                                .formatted(present.host(), Label.HTTPS_CERTIFICATE));
+                        409, RequestText.HOST_HAS_OWN_CERTIFICATE.format(present.host(), Label.HTTPS_CERTIFICATE));
             case CertificateSource.PrivateCa _, CertificateSource.Acme _ ->
                 new ApiResult.Submit(
                         new Command.StoreCertificates(List.of(present.withImmediateRenewal()), List.of()),

@@ -9,6 +9,8 @@ import io.panal.api.model.Label;
 import io.panal.api.model.RouteRule;
 import io.panal.api.model.Secret;
 import io.panal.api.model.StackSetting;
+import io.panal.api.reason.LabelText;
+import io.panal.api.reason.RequestText;
 import io.panal.api.request.ApiRefusal;
 import io.panal.core.access.Stacks;
 import io.panal.core.engine.ApiResult.HttpResult;
@@ -83,8 +85,7 @@ final class SecretCalls {
             throw new ApiRefusal(501, "secret drivers are not supported: create the secret from a file");
         }
         if (length == 0 || length >= SECRET_BYTES_LIMIT) {
-            throw ApiRefusal.invalid(
-                    "secret data must be larger than 0 and less than %d bytes".formatted(SECRET_BYTES_LIMIT));
+            throw ApiRefusal.invalid(RequestText.SECRET_DATA_SIZE.format(SECRET_BYTES_LIMIT));
         }
         checkTemplate(spec.templating(), spec.data());
         var id = new Id<Secret>(context.freshName().get());
@@ -100,8 +101,7 @@ final class SecretCalls {
         checkName(spec.name());
         int length = decodedLength(spec.data());
         if (length == 0 || length >= CONFIG_BYTES_LIMIT) {
-            throw ApiRefusal.invalid(
-                    "config data must be larger than 0 and less than %d bytes".formatted(CONFIG_BYTES_LIMIT));
+            throw ApiRefusal.invalid(RequestText.CONFIG_DATA_SIZE.format(CONFIG_BYTES_LIMIT));
         }
         checkTemplate(spec.templating(), spec.data());
         StackSetting.of(spec.labels()).ifPresent(setting -> checkSetting(setting, spec.data(), context.view()));
@@ -114,9 +114,7 @@ final class SecretCalls {
     /// Rejects a stack's setting that the leader or a node could not follow.
     private static void checkSetting(StackSetting setting, String data, View view) {
         if (!view.supports(Feature.STACK_SETTINGS)) {
-            throw new ApiRefusal(
-                    501,
-                    "this needs Panal %s on all nodes: upgrade them first".formatted(Feature.STACK_SETTINGS.release()));
+            throw new ApiRefusal(501, RequestText.NEEDS_RELEASE_EVERYWHERE.format(Feature.STACK_SETTINGS.release()));
         }
         String text = StackSetting.decode(data);
         if (setting == StackSetting.EXPIRY && StackSetting.parseExpiry(text).isEmpty()) {
@@ -124,8 +122,7 @@ final class SecretCalls {
         }
         if (setting == StackSetting.MAINTENANCE
                 && (text.isBlank() || text.length() > RouteRule.Maintenance.MESSAGE_LENGTH_MAX)) {
-            throw new ApiRefusal(
-                    400, "a message has 1 to %d characters".formatted(RouteRule.Maintenance.MESSAGE_LENGTH_MAX));
+            throw new ApiRefusal(400, LabelText.MESSAGE_LENGTH.format(RouteRule.Maintenance.MESSAGE_LENGTH_MAX));
         }
     }
 
@@ -179,8 +176,7 @@ final class SecretCalls {
             throw ApiRefusal.invalid("name must be provided");
         }
         if (!NAME.matcher(name).matches()) {
-            throw ApiRefusal.invalid("invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, "
-                    + "and the start and end character must be [a-zA-Z0-9]");
+            throw ApiRefusal.invalid(RequestText.INVALID_FILE_OBJECT_NAME.format());
         }
     }
 

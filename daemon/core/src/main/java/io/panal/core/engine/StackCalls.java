@@ -6,6 +6,7 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.StackRecord;
 import io.panal.api.model.StackRecord.Outcome;
 import io.panal.api.model.StackRecord.StackRelease;
+import io.panal.api.reason.RequestText;
 import io.panal.api.request.ApiRefusal;
 import io.panal.api.request.Query;
 import io.panal.api.text.Printable;
@@ -210,7 +211,7 @@ final class StackCalls {
                 || context.visibility()
                         .filter(user -> !user.rights().canView(stack))
                         .isPresent()) {
-            throw new ApiRefusal(404, "stack %s has no recorded release".formatted(stack));
+            throw new ApiRefusal(404, RequestText.NO_RECORDED_RELEASE.format(stack));
         }
         return history;
     }

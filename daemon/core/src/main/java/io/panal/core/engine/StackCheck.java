@@ -4,6 +4,7 @@ import io.panal.api.codec.Codec;
 import io.panal.api.model.Deployment;
 import io.panal.api.model.Stored;
 import io.panal.api.model.User;
+import io.panal.api.reason.RequestText;
 import io.panal.api.request.Operation;
 import io.panal.api.request.Query;
 import io.panal.core.access.Stacks;
@@ -92,7 +93,7 @@ final class StackCheck {
             }
             pending = refused.reversed();
         }
-        return HttpResult.error(413, "too many of its changes depend on each other");
+        return HttpResult.error(413, RequestText.CHANGES_TOO_ENTANGLED.format());
     }
 
     /// Returns the response that one request would get.

@@ -8,6 +8,7 @@ import io.panal.api.model.Id;
 import io.panal.api.model.Meta;
 import io.panal.api.model.User;
 import io.panal.api.reason.AccessText;
+import io.panal.api.reason.RequestText;
 import io.panal.api.request.ApiRefusal;
 import io.panal.api.request.ServiceRules;
 import io.panal.api.setting.Grant;
@@ -92,10 +93,7 @@ public final class UserCalls {
     static ApiResult update(RequestContext context, String name) {
         User user = require(context, name);
         if (user.identity().isPresent()) {
-            throw new ApiRefusal(
-                    409,
-                    "user %s has the rights of its groups at the OIDC provider, and keys only by `panal login`: change the roles with `panal dashboard serve NAME --oidc-role`"
-                            .formatted(name));
+            throw new ApiRefusal(409, RequestText.RIGHTS_COME_FROM_GROUPS.format(name));
         }
         return submitUser(
                 parseUser(context, user.id(), user.meta(), name), Bodies.parseVersion(context.request(), "user"));

@@ -7,6 +7,8 @@ import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskTemplate;
+import io.panal.api.reason.PlanText;
+import io.panal.api.reason.RightsText;
 import io.panal.api.setting.Setting;
 import io.panal.core.store.Footprints;
 import io.panal.core.store.TaskFileSizes;
@@ -45,13 +47,11 @@ public final class ExpansionBudget {
     public static Optional<String> refusal(ServiceSpec spec, View view) {
         TaskFileSizes files = TaskFileSizes.measure(spec.taskTemplate(), spec.labels(), view);
         if (files.copiedBytes() > FILES_BYTES_MAX) {
-            return Optional.of(
-                    "the secrets and configs of a task may have %d MiB in base 64".formatted(FILES_BYTES_MAX >> 20));
+            return Optional.of(PlanText.TASK_FILES_LIMIT.format(FILES_BYTES_MAX >> 20));
         }
         int nodes = view.nodes().size();
         if (spec.peakTasks(nodes) > 0 && files.templateBytes() > FileTemplate.TASK_BYTES_MAX) {
-            return Optional.of("the templates of a task become more than %d MiB in base 64: insert less"
-                    .formatted(FileTemplate.TASK_BYTES_MAX >> 20));
+            return Optional.of(PlanText.TASK_TEMPLATES_LIMIT.format(FileTemplate.TASK_BYTES_MAX >> 20));
         }
         Optional<Service> previous = view.serviceNamed(spec.name());
         long bytes = measureTemplates(spec, files, view);
@@ -75,12 +75,10 @@ public final class ExpansionBudget {
         if (spec.taskTemplate().containerSpec().stream()
                 .flatMap(container -> container.env().stream())
                 .anyMatch(variable -> template.expand(variable).isEmpty())) {
-            return Optional.of("templates in ContainerSpec.Env that need so much work");
+            return Optional.of(RightsText.ENVIRONMENT_TEMPLATES_TOO_COSTLY.format());
         }
         if (hasCostlyNameTemplate(spec)) {
-            return Optional.of(
-                    "a template with `range`, `template` or more than %d characters in a host name or a volume's label"
-                            .formatted(NAME_TEMPLATE_CHARACTERS_MAX));
+            return Optional.of(RightsText.NAME_TEMPLATE_TOO_COMPLEX.format(NAME_TEMPLATE_CHARACTERS_MAX));
         }
         TaskFileSizes files = TaskFileSizes.measure(spec.taskTemplate(), spec.labels(), view);
         Optional<Service> previous = view.serviceNamed(spec.name());
@@ -97,8 +95,7 @@ public final class ExpansionBudget {
                 service -> measureCopies(service.spec(), view.footprints().filesOf(service.revision()), view);
         return totalIfGrowing(measureCopies(spec, files, view), previous, services, storedCopies)
                         > STACK_FILES_BYTES_MAX
-                ? Optional.of("more than %d MiB of secrets and configs for all tasks together"
-                        .formatted(STACK_FILES_BYTES_MAX >> 20))
+                ? Optional.of(RightsText.TASK_FILES_TOO_LARGE.format(STACK_FILES_BYTES_MAX >> 20))
                 : Optional.empty();
     }
 
@@ -118,7 +115,7 @@ public final class ExpansionBudget {
 
     /// Formats the part of an error message that states the size limit for expanded templates.
     private static String describeTemplates(int bytesMax) {
-        return "templates that become more than %d MiB for all tasks together".formatted(bytesMax >> 20);
+        return RightsText.TEMPLATES_TOO_LARGE.format(bytesMax >> 20);
     }
 
     /// Returns the size to check against the limit on templates, secrets or configs: the total of all services

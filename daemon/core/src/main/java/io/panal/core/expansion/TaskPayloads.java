@@ -6,6 +6,7 @@ import io.panal.api.model.Node;
 import io.panal.api.model.Revision;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskTemplate;
+import io.panal.api.reason.PlanText;
 import io.panal.core.store.StoredFile;
 import io.panal.core.store.View;
 import java.util.List;
@@ -37,10 +38,10 @@ public final class TaskPayloads {
                     / Math.max(1, view.countOf(task.serviceId()).live());
             long bytesMax = Math.min(share, FileTemplate.TASK_BYTES_MAX);
             template(task, view)
-                    .ifPresent(template -> files.putAll(expand(
-                                    new FileTemplate(template, container.get(), files), references, bytesMax)
-                            .orElseThrow(() -> new IllegalArgumentException(
-                                    "its templates become more than %d bytes for each task".formatted(bytesMax)))));
+                    .ifPresent(template -> files.putAll(
+                            expand(new FileTemplate(template, container.get(), files), references, bytesMax)
+                                    .orElseThrow(() -> new IllegalArgumentException(
+                                            PlanText.TEMPLATES_OF_EACH_TASK.format(bytesMax)))));
         }
         return files;
     }

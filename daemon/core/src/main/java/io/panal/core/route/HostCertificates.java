@@ -6,6 +6,7 @@ import io.panal.api.model.HttpsSettings;
 import io.panal.api.model.Id;
 import io.panal.api.model.Route;
 import io.panal.api.model.Service;
+import io.panal.api.reason.RequestText;
 import io.panal.api.route.CertificateSource;
 import io.panal.api.route.TraefikDomains;
 import io.panal.core.route.CertificatePlan.Job;
@@ -148,6 +149,6 @@ public record HostCertificates(NavigableMap<String, Job> byHost, NavigableMap<St
     static CertificateSource findSecret(String name, View view) {
         return view.secretNamed(name)
                 .<CertificateSource>map(CertificateSource.UserSupplied::new)
-                .orElseGet(() -> new CertificateSource.None("secret %s does not exist".formatted(name)));
+                .orElseGet(() -> new CertificateSource.None(RequestText.CERTIFICATE_SECRET_MISSING.format(name)));
     }
 }

@@ -16,6 +16,7 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.StackSetting;
 import io.panal.api.model.TraefikFiles;
 import io.panal.api.reason.ConflictText;
+import io.panal.api.reason.RequestText;
 import io.panal.api.route.CertificateSource;
 import io.panal.api.route.RouteResolver;
 import io.panal.api.route.TraefikEntryPoints;
@@ -115,8 +116,7 @@ public final class Routes {
 
     /// Returns the error message for a route that has the dashboard's name.
     public static String describeReservedName(Dashboard dashboard) {
-        return "%s is the dashboard's name, with all its paths: give the route another name"
-                .formatted(dashboard.name());
+        return RequestText.NAME_OF_DASHBOARD.format(dashboard.name());
     }
 
     /// Returns an error message if another service already uses any of the requested HTTPS routes.

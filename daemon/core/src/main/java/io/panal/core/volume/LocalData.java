@@ -7,6 +7,7 @@ import io.panal.api.model.NodeStorage.Home;
 import io.panal.api.model.Service;
 import io.panal.api.model.Task;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.PreflightText;
 import io.panal.core.store.View;
 import java.util.Comparator;
 import java.util.List;
@@ -108,7 +109,6 @@ public record LocalData(Node node, String volume) {
     /// Returns the error for a task that stays pending, because the node with the task's data cannot accept the
     /// task.
     public String unschedulableMessage() {
-        return "its data in volume %s is on the disk of %s, which cannot take it now; the volume's label %s=false lets it start without"
-                .formatted(volume, node.hostname(), Label.VOLUME_PIN);
+        return PreflightText.DATA_ON_UNAVAILABLE_DISK.format(volume, node.hostname(), Label.VOLUME_PIN);
     }
 }

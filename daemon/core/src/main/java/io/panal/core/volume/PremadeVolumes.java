@@ -6,6 +6,7 @@ import io.panal.api.model.Service;
 import io.panal.api.model.Task;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.PreflightText;
 import io.panal.core.store.View;
 import java.util.Collections;
 import java.util.List;
@@ -62,10 +63,8 @@ public final class PremadeVolumes {
     /// @param hasPlainVolume whether the node has a volume of this name without driver options
     public static String describeAbsence(String name, boolean hasPlainVolume) {
         return hasPlainVolume
-                ? "volume %1$s was made with driver options, but this node has a local volume of that name: save its files, run `docker volume rm %1$s` here, and create it with the options"
-                        .formatted(name)
-                : "volume %s was made with driver options, but this node lacks it: create it here with `docker volume create --opt`, or give the service its driver_opts"
-                        .formatted(name);
+                ? PreflightText.LOCAL_VOLUME_IN_THE_WAY.format(name)
+                : PreflightText.PREMADE_VOLUME_MISSING.format(name);
     }
 
     /// Tasks that have a volume on each node anyway may have it on another disk on some nodes only. A deployer's

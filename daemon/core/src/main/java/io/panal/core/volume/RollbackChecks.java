@@ -5,6 +5,7 @@ import io.panal.api.model.Service;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.PreflightText;
 import io.panal.api.setting.Setting;
 import io.panal.core.store.View;
 import java.util.ArrayList;
@@ -33,9 +34,8 @@ public final class RollbackChecks {
                         .map(VolumeUse::name)
                         .filter(name -> isGone(name, view, unclaimed))
                         .findFirst()
-                        .map(name ->
-                                "volume %1$s was removed or has never had data, so service %2$s would start empty: first run `panal volume restore --from SECRET %1$s` if it has a backup, or adopt one of `panal volume copies %1$s`; or deploy the earlier settings to start empty"
-                                        .formatted(name, target.spec().name())));
+                        .map(name -> PreflightText.ROLLBACK_LACKS_VOLUME.format(
+                                name, target.spec().name())));
     }
 
     /// Returns an error message if a rollback would make the service mount a volume that is being removed. After
@@ -46,9 +46,8 @@ public final class RollbackChecks {
                 .filter(volume -> volume.condition().state() == Volume.State.REMOVING
                         && view.mounts().usersOf(volume.name()).isEmpty())
                 .findFirst()
-                .map(volume ->
-                        "volume %s is being removed, so service %s would start empty: wait until `panal volume ls` no longer lists it, and then restore its backup, or deploy to start empty"
-                                .formatted(volume.name(), target.spec().name()));
+                .map(volume -> PreflightText.ROLLBACK_TO_REMOVED_VOLUME.format(
+                        volume.name(), target.spec().name()));
     }
 
     /// Returns whether no service mounts the named volume and no node has data under that name.
@@ -82,25 +81,24 @@ public final class RollbackChecks {
                 previous.standbyInterval().isPresent() && next.standbyInterval().isEmpty();
         List<String> warnings = new ArrayList<>();
         if (losesStandby && staysMounted) {
-            warnings.add(describeEnd("the standby", volume, Label.VOLUME_STANDBY));
+            warnings.add(describeEnd(PreflightText.PROTECTION_BY_STANDBY.format(), volume, Label.VOLUME_STANDBY));
         } else if (losesStandby && runsWithoutStandby(service, after)) {
-            warnings.add("the rollback ends the standby of service %s: its earlier volumes lack the label %s"
-                    .formatted(service.spec().name(), Label.VOLUME_STANDBY));
+            warnings.add(
+                    PreflightText.ROLLBACK_ENDS_STANDBY.format(service.spec().name(), Label.VOLUME_STANDBY));
         } else if (staysMounted && previous.hasAutomaticFailover() && !next.hasAutomaticFailover()) {
-            warnings.add(describeEnd("the automatic failover", volume, Label.VOLUME_FAILOVER));
+            warnings.add(describeEnd(PreflightText.PROTECTION_BY_FAILOVER.format(), volume, Label.VOLUME_FAILOVER));
         }
         boolean losesSchedule =
                 previous.schedule().isPresent() && next.schedule().isEmpty();
         if (staysMounted
                 && !previous.repository().isEmpty()
                 && next.repository().isEmpty()) {
-            warnings.add(describeEnd("the backups", volume, Label.BACKUP_TO));
+            warnings.add(describeEnd(PreflightText.PROTECTION_BY_BACKUPS.format(), volume, Label.BACKUP_TO));
         } else if (losesSchedule) {
             warnings.add(
                     staysMounted
-                            ? describeEnd("the scheduled backups", volume, Label.BACKUP_SCHEDULE)
-                            : "the rollback ends the scheduled backups of volume %s, which no service mounts now"
-                                    .formatted(volume));
+                            ? describeEnd(PreflightText.PROTECTION_BY_SCHEDULE.format(), volume, Label.BACKUP_SCHEDULE)
+                            : PreflightText.ROLLBACK_ENDS_BACKUPS.format(volume));
         }
         return warnings;
     }
@@ -119,7 +117,6 @@ public final class RollbackChecks {
     /// Formats the warning that a rollback disables a volume's `protection`, such as backups, and names the label
     /// that prevents this.
     private static String describeEnd(String protection, String volume, Setting<?> label) {
-        return "the rollback ends %s of volume %s: to keep that, deploy with the label %s"
-                .formatted(protection, volume, label);
+        return PreflightText.ROLLBACK_ENDS_PROTECTION.format(protection, volume, label);
     }
 }

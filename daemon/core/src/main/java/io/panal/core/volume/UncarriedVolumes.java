@@ -6,6 +6,7 @@ import io.panal.api.model.Node;
 import io.panal.api.model.Settings;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.PreflightText;
 import io.panal.api.setting.LabelPlace;
 import io.panal.core.store.View;
 import java.util.List;
@@ -65,8 +66,7 @@ public final class UncarriedVolumes {
     /// Formats the error that a volume's data is still in Docker, with the `panal volume carry` command that
     /// migrates the data.
     private static String formatRefusal(String name, String servers, String arguments) {
-        return "volume %s is still in Docker on %s: stop what uses it there, and run `panal volume carry %s`; or, to start with an empty one, give the volume the label %s=true"
-                .formatted(name, servers, arguments, Label.VOLUME_IGNORE_DOCKER);
+        return PreflightText.VOLUME_STILL_IN_DOCKER.format(name, servers, arguments, Label.VOLUME_IGNORE_DOCKER);
     }
 
     /// Returns an error message if the named volume is pinned to another node, so that the data on `node` is not

@@ -7,6 +7,7 @@ import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.PreflightText;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import java.time.Instant;
@@ -35,8 +36,7 @@ public final class VolumeWriters {
     private record ConflictingWriter(String volume, Service service) {
         /// Returns the error message that the volume already has a writing service, with the possible fixes.
         String conflictMessage() {
-            return "volume %1$s has a writer, service %2$s, and two programs on the same files can destroy them: run `docker service rm %2$s`, or mount it read-only, or give the volume the label %3$s=many"
-                    .formatted(volume, service.spec().name(), Label.VOLUME_WRITERS);
+            return PreflightText.VOLUME_HAS_WRITER.format(volume, service.spec().name(), Label.VOLUME_WRITERS);
         }
     }
 
@@ -285,9 +285,9 @@ public final class VolumeWriters {
                 .filter(VolumeUse::isWritable)
                 .flatMap(use -> conflictingWriters(next, use, view))
                 .findFirst()
-                .map(rival -> "service %s waits unless %s is in the same file. The %s"
-                        .formatted(next.spec().name(), rival.service().spec().name(), rival.conflictMessage()))
-                .or(() -> findDeferredMultiTaskConflict(next, view)
-                        .map("the tasks wait unless another service of the file mounts their volume: "::concat));
+                .map(rival -> PreflightText.WAITS_UNLESS_IN_SAME_FILE.format(
+                        next.spec().name(), rival.service().spec().name(), rival.conflictMessage()))
+                .or(() ->
+                        findDeferredMultiTaskConflict(next, view).map(PreflightText.TASKS_WAIT_UNLESS_MOUNTED::format));
     }
 }

@@ -11,6 +11,7 @@ import io.panal.api.model.IdentityProvider;
 import io.panal.api.model.User;
 import io.panal.api.model.UserCredentials;
 import io.panal.api.reason.AccessText;
+import io.panal.api.reason.RightsText;
 import io.panal.api.text.Printable;
 import io.panal.core.manager.control.CredentialChange;
 import io.panal.core.manager.control.CredentialControl;
@@ -143,10 +144,7 @@ public record SessionCalls(Sessions sessions, AnonymousBudget anonymous) {
         Optional<String> requestingKey = isForCaller ? caller.keyFingerprint() : Optional.empty();
         // A session that could make links would never have to end.
         if (Caller.isLimited() && requestingKey.isEmpty()) {
-            throw new HttpRefusal(
-                    403,
-                    "user %s may not make this link: only an administrator may, or the link's user with a key"
-                            .formatted(caller.name()));
+            throw new HttpRefusal(403, RightsText.LINK_NEEDS_ADMINISTRATOR.format(caller.name()));
         }
         Duration lifetime = parseLifetime(call);
         View view = sessions.fetchView();
@@ -158,7 +156,7 @@ public record SessionCalls(Sessions sessions, AnonymousBudget anonymous) {
         Link link = changed.signIns()
                 .credentialsOf(user.id())
                 .find(Link.class, hash)
-                .orElseThrow(() -> new HttpRefusal(409, "the link was revoked or replaced at once: try again"));
+                .orElseThrow(() -> new HttpRefusal(409, RightsText.LINK_REVOKED_AT_ONCE.format()));
         Sessions.respond(
                 call,
                 Map.of(
@@ -174,7 +172,7 @@ public record SessionCalls(Sessions sessions, AnonymousBudget anonymous) {
             return Link.LIFETIME;
         }
         if (!seconds.matches("[1-9][0-9]{0,8}") || Long.parseLong(seconds) > Link.LIFETIME_MAX.toSeconds()) {
-            throw new HttpRefusal(400, "a link is valid for at least a second and at most a day");
+            throw new HttpRefusal(400, RightsText.LINK_VALIDITY.format());
         }
         return Duration.ofSeconds(Long.parseLong(seconds));
     }
@@ -210,10 +208,7 @@ public record SessionCalls(Sessions sessions, AnonymousBudget anonymous) {
         revoked.removeAll(summarize(user, changed));
         if (ids.isEmpty() && user.hasKey()) {
             if (changed.users().find(user.id()).filter(User::hasKey).isPresent()) {
-                throw new HttpRefusal(
-                        409,
-                        "the key file of user %1$s still works, and all else is revoked: `panal user update %1$s --new-key` replaces it"
-                                .formatted(user.name()));
+                throw new HttpRefusal(409, RightsText.KEY_FILE_STILL_WORKS.format(user.name()));
             }
             String id = user.key().fingerprint().substring(0, Credential.ID_LENGTH);
             revoked.add(new Summary(id, "key-file", "", user.meta().createdAt(), Optional.empty()));

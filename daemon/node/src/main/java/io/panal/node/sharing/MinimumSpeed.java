@@ -1,5 +1,6 @@
 package io.panal.node.sharing;
 
+import io.panal.api.reason.PullText;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -26,8 +27,8 @@ final class MinimumSpeed {
         arrivedBytes += Math.max(0, bytes);
         if (waitedNanos >= WINDOW.toNanos()) {
             if (arrivedBytes < BYTES_PER_WINDOW_MIN) {
-                throw new IOException("the other node sent only %d bytes in %d s"
-                        .formatted(arrivedBytes, Duration.ofNanos(waitedNanos).toSeconds()));
+                throw new IOException(PullText.PEER_TOO_SLOW.format(
+                        arrivedBytes, Duration.ofNanos(waitedNanos).toSeconds()));
             }
             waitedNanos = 0;
             arrivedBytes = 0;

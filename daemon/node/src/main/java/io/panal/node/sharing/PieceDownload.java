@@ -1,5 +1,6 @@
 package io.panal.node.sharing;
 
+import io.panal.api.reason.PullText;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.core.sharing.LeaderImageMessage;
@@ -104,7 +105,7 @@ final class PieceDownload extends BlockInput {
             int count = content.read(into, start + filled, (int) Math.min(length - filled, remainingBytes));
             speed.recordRead(System.nanoTime() - startNanos, count);
             if (count < 0 && filled == 0) {
-                throw new EOFException("the other node closed the connection early");
+                throw new EOFException(PullText.PEER_CLOSED_EARLY.format());
             }
             if (count < 0) {
                 break;

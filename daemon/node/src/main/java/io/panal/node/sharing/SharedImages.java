@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
+import io.panal.api.reason.PullText;
 import io.panal.api.reason.RuntimeText;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeRole;
@@ -384,11 +385,9 @@ public final class SharedImages implements AutoCloseable {
     /// Queries the leader for the address of the node that stores the built-in registry.
     private LeaderImageMessage.Lender findRegistryNode(boolean isPush) throws IOException, InterruptedException {
         return queryLeader(LeaderImageMessage.Source.class, request -> new NodeImageMessage.Visits(request, isPush))
-                .orElseThrow(() -> new IOException("the swarm has no leader to ask"))
+                .orElseThrow(() -> new IOException(PullText.NO_LEADER_TO_ASK.format()))
                 .lender()
-                .orElseThrow(
-                        () -> new IOException(
-                                "the node that keeps the registry is unreachable or no manager: `panal registry` on a manager then opens an empty one"));
+                .orElseThrow(() -> new IOException(PullText.REGISTRY_NODE_UNREACHABLE.format()));
     }
 
     /// Sends a request to the leader, and retries in each new session. Returns empty outside a swarm, or if no

@@ -4,6 +4,7 @@ import static java.lang.System.Logger.Level.INFO;
 
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
+import io.panal.api.reason.PullText;
 import io.panal.core.sharing.LeaderImageMessage;
 import io.panal.core.sharing.NodeImageMessage;
 import io.panal.images.client.RegistryException;
@@ -100,7 +101,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
             byte[] bytes = in.readNBytes(Manifest.LARGEST_BYTES + 1);
             Digest requested = digest(selector);
             if (!requested.matches(requested.hasher().digest(bytes))) {
-                throw RegistryException.invalid("manifest verification failed for digest " + selector);
+                throw RegistryException.invalid(PullText.MANIFEST_DIGEST_DIFFERS.format(selector));
             }
             return Manifest.parse(bytes, "");
         }

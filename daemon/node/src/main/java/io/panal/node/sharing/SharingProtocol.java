@@ -1,5 +1,6 @@
 package io.panal.node.sharing;
 
+import io.panal.api.reason.PullText;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
@@ -99,8 +100,7 @@ final class SharingProtocol {
     static long readLength(DataInputStream in) throws IOException {
         int response = in.read();
         if (response < 0) {
-            throw new EOFException(
-                    "the other node gave no response: it is restarting, or refuses this node's certificate");
+            throw new EOFException(PullText.PEER_IS_SILENT.format());
         }
         if (response != STATUS_OK) {
             // The reason goes to the log, and the other node may be compromised.

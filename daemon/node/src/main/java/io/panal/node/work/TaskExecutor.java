@@ -13,6 +13,7 @@ import io.panal.api.model.ServiceExtensions.Hooks;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskExtensions;
 import io.panal.api.model.TaskStatus;
+import io.panal.api.reason.PullText;
 import io.panal.api.text.ImageNames;
 import io.panal.containers.fence.TaskFences;
 import io.panal.containers.images.EarlyPulls;
@@ -353,7 +354,7 @@ public final class TaskExecutor implements AutoCloseable {
                 work.run();
             } catch (RuntimeException bug) {
                 if (!threads.isShutdown()) {
-                    agent.accept(new AgentEvent.Failed(task, "internal error, see the node's log: " + bug));
+                    agent.accept(new AgentEvent.Failed(task, PullText.TASK_HIT_A_BUG.format(bug)));
                 }
                 throw bug;
             }
@@ -513,7 +514,7 @@ public final class TaskExecutor implements AutoCloseable {
             health.reportStarted(task, container);
         } catch (IOException refused) {
             releaseResources(task);
-            var failed = new AgentEvent.Failed(task, "starting container failed: " + refused.getMessage());
+            var failed = new AgentEvent.Failed(task, PullText.CONTAINER_START_FAILED.format(refused.getMessage()));
             agent.accept(fences().toEndEvent(task, failed));
             kill(task, container);
         } catch (InterruptedException _) {

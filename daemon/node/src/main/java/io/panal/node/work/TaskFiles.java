@@ -5,6 +5,7 @@ import io.panal.api.model.ContainerSpec;
 import io.panal.api.model.ContainerSpec.FileTarget;
 import io.panal.api.model.Id;
 import io.panal.api.model.Task;
+import io.panal.api.reason.PullText;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.MountPlan;
 import io.panal.core.agent.Assignment;
@@ -86,8 +87,7 @@ record TaskFiles(Path directory) {
         try {
             return text.isEmpty() ? 0 : Integer.parseUnsignedInt(text);
         } catch (NumberFormatException _) {
-            throw ContainersException.invalid(
-                    "the owner of a secret or config is a number, not \"%s\"".formatted(text));
+            throw ContainersException.invalid(PullText.FILE_OWNER_IS_NO_NUMBER.format(text));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.panal.node.work;
 
 import io.panal.api.model.ContainerSpec;
+import io.panal.api.reason.PullText;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.specification.Subvolumes;
 import io.panal.containers.specification.Volumes;
@@ -76,8 +77,8 @@ record VolumeSeeds(Containers containers, ContainerVolumes volumes, List<Contain
             return true;
         } catch (IOException failed) {
             throw new IOException(
-                    "could not copy the anonymous volume at %s into volume %s: %s"
-                            .formatted(String.join(", ", sources.keySet()), volume.name(), failed.getMessage()),
+                    PullText.SEED_NOT_COPIED.format(
+                            String.join(", ", sources.keySet()), volume.name(), failed.getMessage()),
                     failed);
         } finally {
             Subvolumes.delete(staging);

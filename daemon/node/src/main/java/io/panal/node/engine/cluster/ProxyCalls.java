@@ -2,6 +2,7 @@ package io.panal.node.engine.cluster;
 
 import io.panal.api.model.Node;
 import io.panal.api.model.Route;
+import io.panal.api.reason.RightsText;
 import io.panal.api.reason.RouteText;
 import io.panal.core.health.Problems;
 import io.panal.core.route.Routes;
@@ -57,8 +58,7 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
             throw new HttpRefusal(400, "ask for 0 to %d requests".formatted(NodeProxies.REQUESTS_MAX));
         }
         if (!requestedLines.equals("0") && Caller.current().nonAdminUser().isPresent()) {
-            throw new HttpRefusal(
-                    403, "the access log has the requests of all stacks: only an administrator may read it");
+            throw new HttpRefusal(403, RightsText.ACCESS_LOG_NEEDS_ADMINISTRATOR.format());
         }
         View view = swarm.view();
         Map<String, String> cutOff = Problems.dataPathFailures(view);

@@ -4,6 +4,9 @@ import io.panal.api.host.CreateExecution;
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.User;
+import io.panal.api.reason.AccessText;
+import io.panal.api.reason.RequestText;
+import io.panal.api.reason.RightsText;
 import io.panal.api.request.Operation;
 import io.panal.api.setting.Access;
 import io.panal.consensus.link.ByteStream;
@@ -107,9 +110,7 @@ public final class RemoteTasks {
         }
         Optional<String> volume = Volumes.firstWithOptions(containers.require(call.name("name")));
         if (volume.isPresent()) {
-            throw new HttpRefusal(
-                    403,
-                    "volume %s has driver options: only an administrator may enter its tasks".formatted(volume.get()));
+            throw new HttpRefusal(403, RightsText.DRIVER_OPTIONS_NEED_ADMINISTRATOR.format(volume.get()));
         }
     }
 
@@ -159,9 +160,7 @@ public final class RemoteTasks {
         String text = JsonBodies.readString(call);
         if (HostRequests.read(text, CreateExecution.class).body().privileged()) {
             throw new HttpRefusal(
-                    403,
-                    "user %s may not use Privileged: only an administrator may"
-                            .formatted(user.get().name()));
+                    403, AccessText.NEEDS_ADMINISTRATOR.format(user.get().name(), "Privileged"));
         }
         return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -180,8 +179,7 @@ public final class RemoteTasks {
             return engines.connect(node);
         } catch (IOException unreachable) {
             throw new HttpRefusal(
-                    isInspection ? 404 : 503,
-                    "the task runs on node %s, which does not respond: %s".formatted(node, unreachable.getMessage()));
+                    isInspection ? 404 : 503, RequestText.TASK_ON_SILENT_NODE.format(node, unreachable.getMessage()));
         }
     }
 

@@ -3,6 +3,8 @@ package io.panal.node.engine.cluster;
 import io.panal.api.codec.Codec;
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
+import io.panal.api.reason.RequestText;
+import io.panal.api.reason.RightsText;
 import io.panal.api.request.ApiRefusal;
 import io.panal.core.access.Deployer;
 import io.panal.core.access.Stacks;
@@ -86,7 +88,7 @@ public final class RestoreCalls {
                 return operation.compute();
             }
             if (!deployerPermits.tryAcquire(QUEUE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                throw new HttpRefusal(429, "this manager reads the repositories of other users: try again");
+                throw new HttpRefusal(429, RequestText.REPOSITORY_READS_BUSY.format());
             }
             try {
                 return operation.compute();
@@ -102,8 +104,7 @@ public final class RestoreCalls {
         Optional<Deployer> deployer = Caller.current().nonAdminUser().map(user -> new Deployer(user, view));
         if (deployer.isPresent()
                 && !(call.query().text("repository") + call.query().text("node")).isEmpty()) {
-            throw new HttpRefusal(
-                    403, "only an administrator may name a repository or a node: leave out --from and --node");
+            throw new HttpRefusal(403, RightsText.RESTORE_SOURCE_NEEDS_ADMINISTRATOR.format());
         }
         return new VolumeSnapshots(
                 swarm,
@@ -280,8 +281,7 @@ public final class RestoreCalls {
         Node node = node(call, view);
         String requested = call.query().text("copy");
         List<VolumeInquiries.Copy> fitting = copiesOn(node, name)
-                .orElseThrow(
-                        () -> new HttpRefusal(503, node.hostname() + " does not respond: try again when it is back"))
+                .orElseThrow(() -> new HttpRefusal(503, RequestText.RESTORE_NODE_IS_SILENT.format(node.hostname())))
                 .stream()
                 .filter(copy -> requested.isEmpty() || copy.name().equals(requested))
                 .toList();

@@ -2,6 +2,7 @@ package io.panal.node.engine.cluster;
 
 import io.panal.api.codec.Codec;
 import io.panal.api.model.ServiceSpec;
+import io.panal.api.reason.PreflightText;
 import io.panal.api.request.ApiRefusal;
 import io.panal.api.request.FieldNames;
 import io.panal.api.request.SyntaxErrors;
@@ -130,11 +131,7 @@ final class ServiceBodies {
         Optional<String> here = BuiltInNetworks.findPredefinedName(target)
                 .or(() -> local.find(target).map(LocalNetwork::name));
         if (here.isPresent() && Lookup.findNetwork(view, here.get()).isEmpty()) {
-            throw new HttpRefusal(
-                    403,
-                    ("The network %s cannot be used with services. Only networks scoped to the swarm can be used,"
-                                    + " such as those created with the overlay driver.")
-                            .formatted(here.get()));
+            throw new HttpRefusal(403, PreflightText.NETWORK_NOT_FOR_SERVICES.format(here.get()));
         }
         here.ifPresent(name -> network.put("Target", name));
         return here.isPresent();

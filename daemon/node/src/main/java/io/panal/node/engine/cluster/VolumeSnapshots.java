@@ -5,6 +5,7 @@ import io.panal.api.model.Secret;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.reason.KeeperText;
+import io.panal.api.reason.RequestText;
 import io.panal.api.volume.Repositories;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.access.Deployer;
@@ -64,7 +65,7 @@ record VolumeSnapshots(
     /// Returns the secret that defines the backup repository of the named volume.
     Secret secret(String name) throws HttpRefusal {
         if (!Volumes.isValidName(name)) {
-            throw new HttpRefusal(400, "\"%s\" is no name for a volume".formatted(name));
+            throw new HttpRefusal(400, RequestText.NO_VOLUME_NAME.format(name));
         }
         if (deployer.isPresent()) {
             requireUsable(name, deployer.get());
@@ -73,7 +74,7 @@ record VolumeSnapshots(
                 view.volumeNamed(name).map(Volume::labels).orElseGet(() -> VolumeClaims.labels(name, view));
         String secret = requestedSecret.isEmpty() ? VolumeSettings.of(labels).repository() : requestedSecret;
         if (secret.isEmpty()) {
-            throw new HttpRefusal(400, "volume %s names no repository: give its secret with --from".formatted(name));
+            throw new HttpRefusal(400, RequestText.VOLUME_NAMES_NO_REPOSITORY.format(name));
         }
         return view.repositoryNamed(secret, labels)
                 .orElseThrow(() -> new HttpRefusal(404, BackupRuns.missingRepositoryMessage(secret)));
@@ -182,17 +183,13 @@ record VolumeSnapshots(
         String id = requested.isEmpty() ? recorded.orElse("") : requested;
         if (!listing.isComplete() && Backup.findByIdPrefix(all, id).isEmpty()) {
             throw new HttpRefusal(
-                    409,
-                    "snapshot %s of volume %2$s cannot be read, and may be the newest: to restore another, name one of `panal volume snapshots %2$s`"
-                            .formatted(String.join(", ", listing.unreadable()), name));
+                    409, RequestText.SNAPSHOT_UNREADABLE.format(String.join(", ", listing.unreadable()), name));
         }
         if (!requested.isEmpty() && !requested.equals(LATEST)) {
             return new Choice(
                     Backup.findByIdPrefix(all, requested)
-                            .orElseThrow(() -> new HttpRefusal(
-                                    404,
-                                    "the repository has no snapshot %2$s of volume %1$s: `panal volume snapshots %1$s` lists them"
-                                            .formatted(name, requested))),
+                            .orElseThrow(
+                                    () -> new HttpRefusal(404, RequestText.NO_SUCH_SNAPSHOT.format(requested, name))),
                     Optional.empty(),
                     listing.warning());
         }
@@ -233,10 +230,7 @@ record VolumeSnapshots(
                 .flatMap(Volume.Outcome::size)
                 .filter(size -> Volume.Size.isShrunken(size.bytes(), size.formerBytes()))
                 .isPresent()) {
-            throw new HttpRefusal(
-                    409,
-                    "the last backup of volume %s has shrunk: name one of `panal volume snapshots %s`"
-                            .formatted(name, requestedVolume));
+            throw new HttpRefusal(409, RequestText.LAST_BACKUP_HAS_SHRUNK.format(name, requestedVolume));
         }
     }
 
@@ -264,10 +258,8 @@ record VolumeSnapshots(
                         : Optional.empty();
                 found.put(
                         other,
-                        same.orElseThrow(() -> new HttpRefusal(
-                                        409,
-                                        "the service of volume %1$s also writes to %2$s, which has no snapshot of the same moment: name another snapshot, or restore with --only if the files need not fit together"
-                                                .formatted(name, other)))
+                        same.orElseThrow(() ->
+                                        new HttpRefusal(409, RequestText.COMPANION_LACKS_SNAPSHOT.format(name, other)))
                                 .id());
             }
         }
