@@ -14,6 +14,7 @@ public final class ReasonKinds {
                     CommonText.values(),
                     ComposeText.values(),
                     ConflictText.values(),
+                    ControlText.values(),
                     DataText.values(),
                     DecisionText.values(),
                     DeploymentText.values(),

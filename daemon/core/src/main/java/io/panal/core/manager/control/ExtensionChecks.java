@@ -13,6 +13,7 @@ import io.panal.api.model.ServiceHostOptions;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.ServiceSpec.Mode;
 import io.panal.api.model.TaskExtensions;
+import io.panal.api.reason.ControlText;
 import io.panal.core.store.View;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -40,7 +41,7 @@ final class ExtensionChecks {
         ServiceExtensions extensions = spec.extensions();
         if (extensions.schedule().isPresent()
                 && (spec.mode() instanceof Mode.Replicated || spec.mode() instanceof Mode.Global)) {
-            return Optional.of("only jobs can have a schedule: set the mode to replicated-job or global-job");
+            return Optional.of(ControlText.SCHEDULE_NEEDS_JOB.format());
         }
         boolean isOneOff = OneOff.isOneOff(spec.labels());
         boolean isSingleRun = spec.mode() instanceof Mode.ReplicatedJob job

@@ -2,6 +2,7 @@ package io.panal.core.manager.control;
 
 import io.panal.api.model.PortConfig;
 import io.panal.api.model.ServiceSpec;
+import io.panal.api.reason.ControlText;
 import io.panal.core.store.View;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,7 +55,7 @@ final class PortAddressChecks {
                 .filter(address -> view.nodes().all().stream().noneMatch(node -> node.hasAddress(address)))
                 .filter(address -> view.movingAddresses().stream()
                         .noneMatch(moving -> moving.address().equals(address)))
-                .map("no node has reported the address %s: ports on it work only on a node that has it"::formatted)
+                .map(ControlText.ADDRESS_NOT_REPORTED::format)
                 .toList();
     }
 }

@@ -15,6 +15,7 @@ import io.panal.api.model.StackRecord.Member;
 import io.panal.api.model.StackRecord.Need;
 import io.panal.api.model.StackRecord.StackRelease;
 import io.panal.api.model.Stored;
+import io.panal.api.reason.ControlText;
 import io.panal.api.text.ImageNames;
 import io.panal.core.access.NameClaims;
 import io.panal.core.access.Stacks;
@@ -100,8 +101,8 @@ final class ReleaseRestore {
         Optional<Response> refusal =
                 restore.restoreRelease(command.release()).or(() -> restore.validateVolumes(unclaimed));
         if (refusal.isPresent()) {
-            String reason = "stack %s cannot return to release %d, and nothing was changed: %s"
-                    .formatted(command.stack(), command.release(), Responses.describe(refusal.get()));
+            String reason = ControlText.RELEASE_NOT_RESTORED.format(
+                    command.stack(), command.release(), Responses.describe(refusal.get()));
             return refusal.get() instanceof Response.Denied
                     ? new Response.Denied(reason)
                     : new Response.Refused(reason);
@@ -125,7 +126,7 @@ final class ReleaseRestore {
         List<Member> members = release.map(history::members).orElse(List.of());
         if (members.isEmpty()
                 || members.size() < release.orElseThrow().services().size()) {
-            return Optional.of(new Response.Refused("the history lacks its services: deploy its file instead"));
+            return Optional.of(new Response.Refused(ControlText.HISTORY_LACKS_SERVICES.format()));
         }
         Optional<String> captured = NameClaims.refusalOfNetworks(history.stack(), members, history.view());
         if (captured.isPresent()) {
@@ -160,9 +161,7 @@ final class ReleaseRestore {
         successors.values().stream()
                 .map(secret -> Stacks.nameOf(secret, history.view()))
                 .distinct()
-                .forEach(name -> warnings.add(
-                        "secret %s stays, although the release had an earlier one: `panal stack rollback --with-secrets` restores that"
-                                .formatted(name)));
+                .forEach(name -> warnings.add(ControlText.SECRET_NOT_RESTORED.format(name)));
     }
 
     /// Returns an error response if the current state of the volumes forbids the rollback of one of the stack's
@@ -242,8 +241,8 @@ final class ReleaseRestore {
         }
         Optional<StackRecord.Pruned> kept = history.find(history.idOfPruned(need.id()), StackRecord.Pruned.class);
         if (kept.isEmpty()) {
-            return Optional.of(new Response.Refused(
-                    "%s %s was removed: deploy the release's file instead".formatted(need.kind(), need.name())));
+            return Optional.of(
+                    new Response.Refused(ControlText.NEEDED_OBJECT_REMOVED.format(need.kind(), need.name())));
         }
         return switch (kept.get().object()) {
             case Network network ->

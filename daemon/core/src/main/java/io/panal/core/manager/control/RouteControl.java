@@ -16,6 +16,7 @@ import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Settings;
 import io.panal.api.reason.ConflictText;
+import io.panal.api.reason.ControlText;
 import io.panal.api.setting.Setting;
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.allocator.Attachments;
@@ -129,10 +130,10 @@ final class RouteControl {
     /// or the service uses the host network.
     private static Optional<String> checkReachableByProxy(ServiceSpec spec, View view) {
         if (view.ingress().isEmpty()) {
-            return Optional.of("routes need the ingress network, but no ingress network is present");
+            return Optional.of(ControlText.ROUTES_NEED_INGRESS.format());
         }
         return Attachments.usesHostNetwork(spec, view)
-                ? Optional.of("a service on network host cannot have routes: its tasks have no address of their own")
+                ? Optional.of(ControlText.HOST_NETWORK_HAS_NO_ROUTES.format())
                 : Optional.empty();
     }
 
@@ -230,10 +231,10 @@ final class RouteControl {
         List<String> warnings = new ArrayList<>(served.warnings());
         // A missing auth service may be the next service of the same stack.
         if (served.routes().isEmpty() && !served.problem().isEmpty()) {
-            warnings.add("the service gets no route: " + served.problem());
+            warnings.add(ControlText.SERVICE_GETS_NO_ROUTE.format(served.problem()));
         }
         if (!spec.ports().isEmpty() && served.routes().stream().anyMatch(Route::isGuarded)) {
-            warnings.add("the guards of a route do not cover the service's published ports");
+            warnings.add(ControlText.GUARDS_SKIP_PORTS.format());
         }
         GuardChanges.warning(spec, view).ifPresent(warnings::add);
         return warnings;

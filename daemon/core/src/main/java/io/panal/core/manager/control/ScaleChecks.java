@@ -8,6 +8,7 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.ControlText;
 import io.panal.core.access.ServiceBindings;
 import io.panal.core.route.Routes;
 import io.panal.core.store.View;
@@ -79,9 +80,7 @@ final class ScaleChecks {
                     .or(() -> validateCpuTarget(service, view));
         }
         if (spec.settings().scalePolicy().isPresent()) {
-            return Optional.of(
-                    "a global service or a job cannot scale by load: remove the labels %s*, or make it replicated"
-                            .formatted(ScalePolicy.PREFIX));
+            return Optional.of(ControlText.ONLY_REPLICATED_SCALES.format(ScalePolicy.PREFIX));
         }
         return Optional.empty();
     }
@@ -122,8 +121,7 @@ final class ScaleChecks {
                     .formatted(ScalePolicy.PREFIX, Label.HTTPS));
         }
         return policy.maySleep() && !spec.ports().isEmpty()
-                ? Optional.of("a published port cannot wake a service: remove the port, or set %s to 1"
-                        .formatted(Label.SCALE_MIN))
+                ? Optional.of(ControlText.PORT_CANNOT_WAKE.format(Label.SCALE_MIN))
                 : Optional.empty();
     }
 
@@ -212,13 +210,11 @@ final class ScaleChecks {
                         .isPresent();
         return requested.replicas() == stored.spec().replicas() || isDefaultCount
                 ? Optional.empty()
-                : Optional.of(
-                        "service %s scales by load, so its count is %d and not %d: the labels %s and %s set its limits"
-                                .formatted(
-                                        requested.name(),
-                                        stored.spec().replicas(),
-                                        requested.replicas(),
-                                        Label.SCALE_MIN,
-                                        Label.SCALE_MAX));
+                : Optional.of(ControlText.COUNT_FOLLOWS_LOAD.format(
+                        requested.name(),
+                        stored.spec().replicas(),
+                        requested.replicas(),
+                        Label.SCALE_MIN,
+                        Label.SCALE_MAX));
     }
 }

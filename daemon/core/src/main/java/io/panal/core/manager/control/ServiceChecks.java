@@ -8,6 +8,7 @@ import io.panal.api.model.ServiceSpec.Mode;
 import io.panal.api.model.Stored;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TaskTemplate;
+import io.panal.api.reason.ControlText;
 import io.panal.api.request.Constraint;
 import io.panal.core.expansion.ExpansionBudget;
 import io.panal.core.manager.allocator.Attachments;
@@ -49,8 +50,7 @@ final class ServiceChecks {
             case Mode.Global _, Mode.GlobalJob _ -> 0;
         };
         return tasks > limits.tasksOfService()
-                ? invalid("%d tasks are more than the limit of %d for a service"
-                        .formatted(tasks, limits.tasksOfService()))
+                ? invalid(ControlText.TOO_MANY_SERVICE_TASKS.format(tasks, limits.tasksOfService()))
                 : Optional.empty();
     }
 
@@ -81,8 +81,7 @@ final class ServiceChecks {
             }
         }
         if (!spec.ingressPorts().isEmpty() && Attachments.ingress(view).isEmpty()) {
-            return Optional.of(
-                    Responses.failedPrecondition("service needs ingress network, but no ingress network is present"));
+            return Optional.of(Responses.failedPrecondition(ControlText.SERVICE_NEEDS_INGRESS.format()));
         }
         return validateHostNetwork(spec, view);
     }
@@ -92,15 +91,11 @@ final class ServiceChecks {
     private static Optional<Response> validateHostNetwork(ServiceSpec spec, View view) {
         boolean onHost = Attachments.usesHostNetwork(spec, view);
         if (onHost && spec.ports().stream().anyMatch(port -> !port.address().isEmpty())) {
-            return invalid("a service on network host cannot publish a port on one address: its program chooses where"
-                    + " it listens");
+            return invalid(ControlText.HOST_NETWORK_WITH_ADDRESS.format());
         }
         boolean alone =
                 spec.desiredNetworks().size() == 1 && spec.ingressPorts().isEmpty();
-        return onHost && !alone
-                ? invalid("a service on network host cannot be on another network or publish ports through ingress:"
-                        + " its tasks listen on their node's own ports")
-                : Optional.empty();
+        return onHost && !alone ? invalid(ControlText.HOST_NETWORK_STANDS_ALONE.format()) : Optional.empty();
     }
 
     /// Returns an error response if a secret or config is missing that the service references, directly or through

@@ -7,6 +7,7 @@ import io.panal.api.model.Secret;
 import io.panal.api.model.User;
 import io.panal.api.model.UserAuthority;
 import io.panal.api.reason.AccessText;
+import io.panal.api.reason.ControlText;
 import io.panal.api.request.Operation;
 import io.panal.core.access.Deployer;
 import io.panal.core.access.GrantChecks;
@@ -149,7 +150,7 @@ final class UserControl {
             case Command.UpdateConfig update ->
                 view.configs().find(update.id()).flatMap(config -> deployer.refusalToRelabel(config, update.labels()));
             case Command.RemoveSecret remove
-            when remove.isForced() -> Optional.of("only an administrator may force the removal of a secret");
+            when remove.isForced() -> Optional.of(ControlText.FORCE_NEEDS_ADMINISTRATOR.format());
             case Command.RemoveSecret remove ->
                 FileControl.findWithPruned(Kind.SECRET, Secret.class, remove.id(), view)
                         .flatMap(deployer::refusalToUse);
@@ -172,8 +173,7 @@ final class UserControl {
                         .or(() -> VolumeControl.authorizeAffectedVolumes(name, request, deployer));
             case Command.ChangeVolume change
             when change.request() instanceof VolumeRequest.BackUp || change.request() instanceof VolumeRequest.Verify ->
-                Optional.of("only an administrator may name a repository in the command: give the volume the label "
-                        + Label.BACKUP_TO);
+                Optional.of(ControlText.REPOSITORY_NEEDS_ADMINISTRATOR.format(Label.BACKUP_TO));
             case Command _ -> Optional.of(AccessText.ADMINISTRATORS_ONLY.format());
         };
     }
@@ -186,7 +186,7 @@ final class UserControl {
                 Stream.concat(Stream.of(restore), restore.others().stream()).toList();
         if (parts.stream()
                 .anyMatch(part -> !part.repository().isEmpty() || part.target().isPresent())) {
-            return Optional.of("only an administrator may name a repository or a node for a restore");
+            return Optional.of(ControlText.RESTORE_NEEDS_ADMINISTRATOR.format());
         }
         return rights.refusalToRestore(restore.source(), name, unclaimed)
                 .or(() -> parts.stream()

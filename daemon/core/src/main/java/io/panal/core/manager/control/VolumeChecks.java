@@ -9,6 +9,7 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.ControlText;
 import io.panal.api.request.Constraint;
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.mounts.MountReview;
@@ -96,9 +97,7 @@ final class VolumeChecks {
                         && view.mounts().usersOf(name).isEmpty()
                         && !unclaimed.isKnown(name))
                 .findFirst()
-                .map(
-                        "external volume %1$s is on no connected node: correct its name, start its node, or run `docker volume create %1$s` on one"
-                                ::formatted);
+                .map(ControlText.EXTERNAL_VOLUME_ABSENT::format);
     }
 
     /// Returns an error message if a volume's name is too long, the backup repository is missing, or volume labels
@@ -144,21 +143,18 @@ final class VolumeChecks {
             if (known.isEmpty()
                     && service.spec().replicas() == 0
                     && VolumeSettings.of(use.labels()).schedule().isPresent()) {
-                warnings.add("the backups of volume %s begin with the service's first task".formatted(use.name()));
+                warnings.add(ControlText.BACKUPS_BEGIN_LATER.format(use.name()));
             } else if (use.isExclusive() && isStartFirst) {
-                warnings.add(
-                        "service %s is updated stop-first, not start-first: two tasks would write to volume %s at the same time. If they may, give it the label %s=many"
-                                .formatted(service.spec().name(), use.name(), Label.VOLUME_WRITERS));
+                warnings.add(ControlText.STOP_FIRST_FOR_ONE_WRITER.format(
+                        service.spec().name(), use.name(), Label.VOLUME_WRITERS));
             } else if (!use.isPinned()
                     && !use.mayFollow()
                     && known.isPresent()
                     && VolumeUse.allowsPinning(use.labels())) {
-                warnings.add(
-                        "volume %s is on %s, but service %s has several tasks: those on other nodes get a volume of their own, which begins empty"
-                                .formatted(
-                                        use.name(),
-                                        known.get().home().hostname(),
-                                        service.spec().name()));
+                warnings.add(ControlText.OTHER_TASKS_GET_OWN_VOLUME.format(
+                        use.name(),
+                        known.get().home().hostname(),
+                        service.spec().name()));
             } else if (use.isExclusive()
                     && known.isEmpty()
                     && view.countOf(service.id()).live() > 1

@@ -9,6 +9,8 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.AccessText;
+import io.panal.api.reason.ControlText;
 import io.panal.core.access.Deployer;
 import io.panal.core.access.Stacks;
 import io.panal.core.access.VolumeRights;
@@ -89,7 +91,7 @@ final class VolumeControl {
                     VolumeRequest.Adopt _,
                     VolumeRequest.Copy _,
                     VolumeRequest.Forget _,
-                    VolumeRequest.Carried _ -> Optional.of("only an administrator may do this");
+                    VolumeRequest.Carried _ -> Optional.of(AccessText.ADMINISTRATORS_ONLY.format());
         });
     }
 
@@ -155,8 +157,8 @@ final class VolumeControl {
                 .flatMap(candidate -> Transfers.obstacle(candidate, view).stream())
                 .findFirst()
                 .or(() -> volume.isOwnedBy(move.target())
-                        ? Optional.of("volume %s is on %s already"
-                                .formatted(volume.name(), target.get().hostname()))
+                        ? Optional.of(ControlText.VOLUME_ALREADY_THERE.format(
+                                volume.name(), target.get().hostname()))
                         : VolumeDestinations.validateTarget(group, target.get(), view))
                 .or(() ->
                         move.leavesBinds() ? Optional.empty() : Transfers.checkWritableBindMounts(group, volume, view));
@@ -427,8 +429,7 @@ final class VolumeControl {
                 .sorted()
                 .collect(Collectors.joining(", "));
         if (!users.isEmpty()) {
-            return new Response.Conflict(
-                    "volume %s is in use by %s: remove the services first".formatted(volume.name(), users));
+            return new Response.Conflict(ControlText.VOLUME_HAS_USERS.format(volume.name(), users));
         }
         Optional<Task> outdated = VolumeClaims.tasksMounting(volume, view).stream()
                 .filter(Task::isDesired)

@@ -4,6 +4,7 @@ import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.Service;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.CommonText;
 import io.panal.api.request.Constraint;
 import io.panal.core.store.View;
 import java.util.List;
@@ -66,6 +67,6 @@ final class DataNodes {
     static String summarize(List<Node> nodes) {
         String first =
                 nodes.stream().map(Node::hostname).sorted().limit(NAMED_MAX).collect(Collectors.joining(", "));
-        return nodes.size() <= NAMED_MAX ? first : "%s and %d more".formatted(first, nodes.size() - NAMED_MAX);
+        return nodes.size() <= NAMED_MAX ? first : CommonText.MORE_NAMES.format(first, nodes.size() - NAMED_MAX);
     }
 }

@@ -4,6 +4,7 @@ import io.panal.api.model.ContainerSpec.Mount;
 import io.panal.api.model.Node;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.ControlText;
 import io.panal.api.reason.DataText;
 import io.panal.api.request.Constraint;
 import io.panal.core.access.Stacks;
@@ -97,7 +98,7 @@ record MountChanges(ServiceMounts previous, ServiceMounts next, Proposal.Origin 
                         DataText.THE_SERVICE.format(previous.name()),
                         data.describe(),
                         change + " at " + target,
-                        "mount nothing at %s, or move the files first".formatted(target),
+                        ControlText.MOUNT_NOTHING_THERE.format(target),
                         namesOf(previous, data),
                         probe(data, successor),
                         DataNodes.of(data.location(), previous.service(), view).withoutPresumption()));
@@ -134,9 +135,8 @@ record MountChanges(ServiceMounts previous, ServiceMounts next, Proposal.Origin 
                 location.describe(),
                 change,
                 isWhole
-                        ? "keep the service under its name"
-                        : "leave the mounts at %2$s as they are, or copy the files out with `docker cp %1$s.1:%2$s .` and into the new mount afterwards"
-                                .formatted(service.name(), target),
+                        ? ControlText.KEEP_SERVICE_NAME.format()
+                        : ControlText.LEAVE_MOUNTS_OR_COPY.format(target, service.name()),
                 List.of(isWhole ? service.name() : service.name() + ":" + target),
                 DataProbe.of(location),
                 findHomeWithData(service, target, view).orElse(isUnknown ? holders : holders.withoutPresumption()));
@@ -183,9 +183,8 @@ record MountChanges(ServiceMounts previous, ServiceMounts next, Proposal.Origin 
                         data.describe(),
                         DataText.CONSTRAINT_DROPPED.format(constraints),
                         origin == Proposal.Origin.FILE
-                                ? "write `constraints: [%s]` under the service's `deploy.placement`"
-                                        .formatted(constraints)
-                                : "keep that constraint",
+                                ? ControlText.WRITE_CONSTRAINTS.format(constraints)
+                                : ControlText.KEEP_CONSTRAINT.format(),
                         namesOf(previous, data),
                         DataProbe.of(data.location()),
                         DataNodes.of(data.location(), previous.service(), view)));
@@ -240,16 +239,16 @@ record MountChanges(ServiceMounts previous, ServiceMounts next, Proposal.Origin 
     static String describeRemedy(ServiceMounts service, Mounted data, Proposal.Origin origin) {
         String source = data.mount().source();
         return switch (origin) {
-            case OPTIONS -> "keep that mount at " + data.target();
-            case ROLLBACK -> "deploy the earlier version with that mount at " + data.target();
+            case OPTIONS -> ControlText.KEEP_MOUNT.format(data.target());
+            case ROLLBACK -> ControlText.DEPLOY_EARLIER_MOUNT.format(data.target());
             case FILE -> {
                 if (data.mount().isBind()) {
-                    yield "mount `%s:%s`, or move the files to the new place first".formatted(source, data.target());
+                    yield ControlText.MOUNT_PREVIOUS_PATH.format(source, data.target());
                 }
                 String key = keyOf(source, Stacks.of(service.service().spec().labels()));
                 Map<String, String> options = VolumeUse.driverOptions(data.mount());
-                yield "mount `%1$s:%2$s`, with `%1$s: {name: \"%3$s\"}`%4$s in the top-level `volumes`"
-                        .formatted(key, data.target(), source, options.isEmpty() ? "" : " and its `driver_opts`");
+                yield (options.isEmpty() ? ControlText.MOUNT_PREVIOUS_VOLUME : ControlText.MOUNT_PREVIOUS_SHARE)
+                        .format(key, data.target(), source);
             }
         };
     }

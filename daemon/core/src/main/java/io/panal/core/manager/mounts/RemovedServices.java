@@ -3,6 +3,7 @@ package io.panal.core.manager.mounts;
 import io.panal.api.model.Id;
 import io.panal.api.model.Service;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.ControlText;
 import io.panal.api.reason.DataText;
 import io.panal.api.text.ImageNames;
 import io.panal.core.manager.mounts.ServiceMounts.Mounted;
@@ -102,8 +103,7 @@ final class RemovedServices {
                 DataText.THE_SERVICE.format(service.name()),
                 data.describe(),
                 change,
-                "keep the service; or, in its successor, "
-                        + MountChanges.describeRemedy(service, data, proposal.origin()),
+                ControlText.KEEP_SERVICE_OR_MOUNT.format(MountChanges.describeRemedy(service, data, proposal.origin())),
                 MountChanges.namesOf(service, data),
                 DataProbe.of(data.location()),
                 DataNodes.of(data.location(), service.service(), view));
@@ -150,8 +150,8 @@ final class RemovedServices {
                 DataText.THE_STACK.format(proposal.stack()),
                 location.describe(),
                 DataText.NOT_IN_FILE.format(),
-                "mount `%1$s`, with `%1$s: {name: \"%2$s\"}` in the top-level `volumes`"
-                        .formatted(MountChanges.keyOf(volume.name(), proposal.stack()), volume.name()),
+                ControlText.MOUNT_VOLUME_OF_STACK.format(
+                        MountChanges.keyOf(volume.name(), proposal.stack()), volume.name()),
                 List.of(volume.name()),
                 DataProbe.of(location),
                 DataNodes.of(volume, view));

@@ -7,6 +7,7 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
+import io.panal.api.reason.ControlText;
 import io.panal.core.fence.Fences;
 import io.panal.core.fence.Protection;
 import io.panal.core.manager.turn.Plan;
@@ -134,12 +135,11 @@ public final class FencedSlots {
                 .map(Node::hostname)
                 .orElse("a removed node");
         if (predecessor.isLeased()) {
-            return "waits for the fence to end the previous task on " + node;
+            return ControlText.AWAITS_FENCE_OF_TASK.format(node);
         }
         return predecessor.isHeld()
-                ? "waits for %1$s, where the previous task may still write to its share; if %1$s is switched off, run `docker node rm %1$s`"
-                        .formatted(node)
-                : "waits for %s, which was lost before it confirmed the fence of the previous task".formatted(node);
+                ? ControlText.AWAITS_WRITER_OF_SHARE.format(node)
+                : ControlText.AWAITS_UNCONFIRMED_FENCE.format(node);
     }
 
     /// Adds split-brain protection (a fence) to each candidate task that the scheduler has just assigned. A node

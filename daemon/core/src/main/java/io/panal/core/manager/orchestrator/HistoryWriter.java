@@ -15,6 +15,7 @@ import io.panal.api.model.StackRecord.StackRelease;
 import io.panal.api.model.StackRecord.Verdict;
 import io.panal.api.model.Stored;
 import io.panal.api.model.TaskSpec;
+import io.panal.api.reason.ControlText;
 import io.panal.api.setting.Setting;
 import io.panal.core.access.StackMemory;
 import io.panal.core.manager.allocator.Attachments;
@@ -108,7 +109,8 @@ public record HistoryWriter(String stack, Turn turn) {
         if (undone.previousSpec().equals(Optional.of(undone.spec()))) {
             return;
         }
-        var outcome = new Outcome(Verdict.ROLLED_BACK, undone.spec().name(), "somebody has rolled it back", false);
+        var outcome = new Outcome(
+                Verdict.ROLLED_BACK, undone.spec().name(), ControlText.ROLLED_BACK_BY_SOMEBODY.format(), false);
         history().releases().stream()
                 .findFirst()
                 .filter(newest -> undone.deployment()

@@ -7,6 +7,7 @@ import io.panal.api.model.StackRecord;
 import io.panal.api.model.StackRecord.Outcome;
 import io.panal.api.model.StackRecord.Verdict;
 import io.panal.api.model.Task;
+import io.panal.api.reason.ControlText;
 import io.panal.core.agent.TrafficReport;
 import io.panal.core.store.View;
 import java.time.Duration;
@@ -126,13 +127,13 @@ final class RouteEvidence {
     /// Fails tasks that have responded with little but errors. Other errors are only noted, as any client may
     /// provoke some.
     private Outcome evaluateResponses(boolean isDeploying, Instant now) {
-        String counts = "%d of %d requests got a status of 5xx".formatted(errors, errors + successes);
+        String counts = ControlText.REQUESTS_GOT_5XX.format(errors, errors + successes);
         boolean hasOnlyErrors = firstErrorAt.isPresent() && !hasServed() && errors >= RESPONSES_MIN * successes;
         if (hasOnlyErrors
                 && isDeploying
                 && now.isBefore(firstErrorAt.orElseThrow().plus(WARM_UP))) {
             return toOutcome(
-                    Verdict.DEPLOYING, StackRecord.Symptom.FAILED_REQUESTS, "requests have got only 5xx so far");
+                    Verdict.DEPLOYING, StackRecord.Symptom.FAILED_REQUESTS, ControlText.ONLY_5XX_SO_FAR.format());
         }
         if (hasOnlyErrors && errors >= RESPONSES_MIN) {
             return toOutcome(Verdict.FAILED, StackRecord.Symptom.FAILED_REQUESTS, counts);

@@ -11,6 +11,7 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.ControlText;
 import io.panal.api.reason.UpdateText;
 import io.panal.core.decision.Decision;
 import io.panal.core.manager.scheduler.DisruptionBudget;
@@ -398,12 +399,12 @@ final class Updater {
                         ? Dependencies.findUnmet(service, view)
                         : Optional.<Dependencies.UnmetDependency>empty())
                 .filter(Dependencies.UnmetDependency::hasFailed)
-                .map(dependency -> "the failure of service " + dependency.service())
+                .map(dependency -> ControlText.FAILURE_OF_DEPENDENCY.format(dependency.service()))
                 .or(() -> tried.stream()
                         .flatMap(progress -> findUnplaceable(progress).stream())
                         .findFirst()
-                        .map(task ->
-                                "a task that no node takes: " + task.status().err()));
+                        .map(task -> ControlText.TASK_THAT_NO_NODE_TAKES.format(
+                                task.status().err())));
         return obstacle.isPresent() && rollsBack(status) ? obstacle : Optional.empty();
     }
 

@@ -9,6 +9,7 @@ import io.panal.api.model.Service;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.ControlText;
 import io.panal.api.request.Constraint;
 import io.panal.api.schedule.Cron;
 import io.panal.core.access.Stacks;
@@ -178,12 +179,10 @@ public final class BackupRuns {
     /// mounts the volume.
     private static Optional<String> validateCheck(Volume volume, View view) {
         if (volume.backups().lastGood().isEmpty()) {
-            return Optional.of(
-                    "volume %1$s has no backup yet: run `panal volume backup %1$s`".formatted(volume.name()));
+            return Optional.of(ControlText.NO_BACKUP_YET.format(volume.name()));
         }
         return VolumeClaims.users(volume.name(), view).isEmpty()
-                ? Optional.of("no service mounts volume %s, so nothing can read its backup: deploy the service first"
-                        .formatted(volume.name()))
+                ? Optional.of(ControlText.NO_SERVICE_READS_BACKUP.format(volume.name()))
                 : Optional.empty();
     }
 
