@@ -1,5 +1,6 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.ServiceCheckText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -100,7 +101,7 @@ public final class FileTemplate {
                 });
         return filled.isPresent()
                 ? Optional.empty()
-                : unknown.stream().findFirst().or(() -> Optional.of("{{ without its }}"));
+                : unknown.stream().findFirst().or(() -> Optional.of(ServiceCheckText.UNCLOSED_PLACEHOLDER.format()));
     }
 
     /// Estimates the Base64 length of a template after [#expand], without expanding the template. The estimate may

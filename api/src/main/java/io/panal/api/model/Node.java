@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.panal.api.codec.Feature;
 import io.panal.api.codec.Release;
 import io.panal.api.codec.Since;
+import io.panal.api.reason.LeaderText;
 import io.panal.api.text.Printable;
 import java.time.Duration;
 import java.time.Instant;
@@ -286,16 +287,14 @@ public record Node(
         String problem = report.map(Membership.Report::problem).orElse("");
         return switch (membership().phase()) {
             case WORKER, VOTER -> problem;
-            case LEAVING ->
-                "the demotion waits until a majority of the other managers responds, and no other manager is being"
-                        + " added";
+            case LEAVING -> LeaderText.DEMOTION_AWAITS_MAJORITY.format();
             case JOINING -> {
                 if (status.state() != State.READY) {
-                    yield "the promotion waits until the node connects";
+                    yield LeaderText.PROMOTION_AWAITS_CONNECTION.format();
                 }
                 yield problem.isEmpty()
-                        ? "the promotion waits until the node has received the log"
-                        : "the promotion waits: " + problem;
+                        ? LeaderText.PROMOTION_AWAITS_NODES_LOG.format()
+                        : LeaderText.PROMOTION_WAITS.format(problem);
             }
         };
     }
@@ -495,7 +494,7 @@ public record Node(
 
         /// Derives the reason from the status message, because release 0.2.0 stores only the message.
         private static Reason fromLegacyMessage(String message) {
-            if (message.equals("the node left the swarm")) {
+            if (message.equals(LeaderText.NODE_LEFT_SWARM.format())) {
                 return LEFT;
             }
             return message.startsWith("its certificate expired at ") ? CERTIFICATE_EXPIRED : OTHER;

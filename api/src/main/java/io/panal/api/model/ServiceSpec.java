@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.panal.api.codec.HeapSize;
+import io.panal.api.reason.TraefikText;
 import io.panal.api.setting.LabelPlace;
 import io.panal.api.setting.Setting;
 import java.time.Duration;
@@ -174,7 +175,7 @@ public record ServiceSpec(
                                 .containerSpec()
                                 .filter(container -> TraefikLabels.isEnabled(container.labels()))
                                 .isPresent()
-                ? new RouteClaim(List.of(), true, TraefikLabels.MISPLACED_MESSAGE, List.of())
+                ? new RouteClaim(List.of(), true, TraefikText.TRAEFIK_LABELS_MISPLACED.format(), List.of())
                 : claim;
     }
 

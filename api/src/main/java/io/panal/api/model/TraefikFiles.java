@@ -1,6 +1,7 @@
 package io.panal.api.model;
 
 import io.panal.api.codec.Codec;
+import io.panal.api.reason.TraefikText;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -101,9 +102,7 @@ public record TraefikFiles(
     public Optional<String> constraintWarning(ServiceSpec spec, HttpsSettings settings) {
         return unconfirmedConstraints(spec, settings)
                 .findFirst()
-                .map(label ->
-                        "the label %s counts as public: if it chose a private Traefik, name the public values with --traefik-constraint-labels"
-                                .formatted(Route.quoteForMessage(label.toString())));
+                .map(label -> TraefikText.LABEL_COUNTS_AS_PUBLIC.format(Route.quoteForMessage(label.toString())));
     }
 
     /// Returns the labels that may restrict a service to a non-public Traefik instance: the constraint labels
@@ -123,8 +122,7 @@ public record TraefikFiles(
         Map<String, String> labels = spec.labels();
         if (!TraefikLabels.isEnabled(labels)
                 && (!exposesByDefault || labels.keySet().stream().anyMatch(TraefikLabels.ENABLE::equalsIgnoreCase))) {
-            return Optional.of(
-                    "the label traefik.enable=true is missing; traefik.enable=false says that this is meant");
+            return Optional.of(TraefikText.TRAEFIK_NOT_ENABLED.format());
         }
         if (!hasEntryPoints()) {
             return unconfirmedConstraints(spec, settings)
@@ -132,9 +130,7 @@ public record TraefikFiles(
                             || !CONSTRAINT_NAME.matcher(label.getKey()).matches()
                             || PRIVATE_VALUE.matcher(label.toString()).find())
                     .findFirst()
-                    .map(label ->
-                            "the label %s may choose a private Traefik: if everybody may reach the service, name the label's value with --traefik-constraint-labels"
-                                    .formatted(Route.quoteForMessage(label.getKey())));
+                    .map(label -> TraefikText.LABEL_MAY_BE_PRIVATE.format(Route.quoteForMessage(label.getKey())));
         }
         if (constraints.isEmpty()) {
             return Optional.empty();
@@ -146,7 +142,7 @@ public record TraefikFiles(
                 Matcher parts = CONSTRAINT.matcher(term);
                 if (!parts.matches()) {
                     return Optional.of(
-                            "Panal does not understand Traefik's constraints " + Route.quoteForMessage(constraints));
+                            TraefikText.UNKNOWN_TRAEFIK_CONSTRAINTS.format(Route.quoteForMessage(constraints)));
                 }
                 matchesAll &=
                         parts.group(1).isEmpty() == parts.group(3).equals(labels.getOrDefault(parts.group(2), ""));
@@ -155,7 +151,7 @@ public record TraefikFiles(
         }
         return matchesAny
                 ? Optional.empty()
-                : Optional.of("Traefik serves only the services with " + Route.quoteForMessage(constraints));
+                : Optional.of(TraefikText.TRAEFIK_CONSTRAINTS_UNMET.format(Route.quoteForMessage(constraints)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.TraefikText;
 import io.panal.api.setting.ValueType;
 import io.panal.api.text.Booleans;
 import io.panal.api.text.Printable;
@@ -24,9 +25,6 @@ import java.util.stream.Stream;
 final class TraefikLabels {
     /// The key of the label that exposes a service through Traefik.
     static final String ENABLE = "traefik.enable";
-    /// The error for Traefik labels that are set on the containers instead of the service.
-    static final String MISPLACED_MESSAGE =
-            "Traefik's labels must be labels of the service, under deploy.labels, not of its containers";
 
     /// Matches, as lower-case `NAME=VALUE`, the Traefik labels that are supported or safe to ignore, such as
     /// labels that choose networks and certificates or repeat a default.
@@ -131,8 +129,7 @@ final class TraefikLabels {
     private static String unsupportedLabelMessage(String name, String value) {
         // Other values may be the hashes of passwords.
         String redactedValue = name.matches("(?i).*(constraint|\\.loadbalancer\\.).*") ? value : "...";
-        return "Panal does not understand the label %s, and it may protect the service: keep Traefik, or use the label %s"
-                .formatted(Route.quoteForMessage(name + "=" + redactedValue), Label.HTTPS);
+        return TraefikText.UNKNOWN_TRAEFIK_LABEL.format(Route.quoteForMessage(name + "=" + redactedValue), Label.HTTPS);
     }
 
     /// Translates a service's Traefik labels to HTTPS routes, or to a rejection with the first error.
@@ -143,13 +140,13 @@ final class TraefikLabels {
                         router.getOrDefault("service", "").matches("(api|dashboard|ping|prometheus)@internal"));
 
         if (routers.size() > ROUTERS_MAX) {
-            return new RouteClaim(List.of(), true, "it has more than %d routers".formatted(ROUTERS_MAX), List.of());
+            return new RouteClaim(List.of(), true, TraefikText.TOO_MANY_ROUTERS.format(ROUTERS_MAX), List.of());
         }
         int work = 0;
         for (Map<String, String> router : routers.values()) {
             work += TraefikRule.measureWork(router.getOrDefault("rule", ""));
             if (work > TraefikRule.WORK_MAX) {
-                return new RouteClaim(List.of(), true, "its rules combine too many hosts and paths", List.of());
+                return new RouteClaim(List.of(), true, TraefikText.RULES_COMBINE_TOO_MUCH.format(), List.of());
             }
         }
         Map<String, TraefikMiddleware> middlewares = TraefikMiddleware.allOf(labels);
@@ -158,8 +155,8 @@ final class TraefikLabels {
         if (routers.isEmpty() && middlewares.isEmpty()) {
             problems.add(
                     hasDashboard
-                            ? "this is Traefik's own dashboard"
-                            : "the label traefik.http.routers.NAME.rule is missing");
+                            ? TraefikText.TRAEFIKS_OWN_DASHBOARD.format()
+                            : TraefikText.RULE_LABEL_MISSING.format());
         }
         List<RouteClaim.Router> parsedRouters = assignExcludedPaths(routers.entrySet().stream()
                 .map(entry -> parseRouter(entry.getKey(), entry.getValue()))
@@ -212,12 +209,11 @@ final class TraefikLabels {
         if (TRAEFIK_1_LABEL.matcher(name).matches()) {
             hasGuardOfTraefik1 |= name.contains("frontend.auth") || name.contains("frontend.whitelist");
         } else if (HEALTH_CHECK.matcher(name).matches()) {
-            warnings.add("Traefik's health check has no effect: Panal follows the service's own healthcheck");
+            warnings.add(TraefikText.TRAEFIK_HEALTH_CHECK_IGNORED.format());
         } else if (STICKY.matcher(name).matches()) {
             warnings.add(RouteClaim.NOT_STICKY);
         } else if (NOT_HTTP.matcher(name).matches()) {
-            warnings.add(
-                    "Panal does not serve its routers for TCP or UDP: these ports stay closed unless it publishes them");
+            warnings.add(TraefikText.TCP_ROUTERS_IGNORED.format());
         } else if (name.startsWith("traefik.")
                 && !CONSTRAINT_MARKER.matcher(name).matches()
                 && !isHarmless(name, value)) {
@@ -227,14 +223,13 @@ final class TraefikLabels {
         } else if (scheme.matches()) {
             schemes.put(scheme.group(1), value.toLowerCase(Locale.ROOT));
         } else if (name.startsWith("traefik.") && name.endsWith(".loadbalancer.serverstransport")) {
-            warnings.add(
-                    "its serversTransport has no effect: Panal has its own timeouts, and shows tasks no certificate");
+            warnings.add(TraefikText.SERVERS_TRANSPORT_IGNORED.format());
         } else if (router.matches()) {
             Map<String, String> options =
                     routers.computeIfAbsent(router.group(1).toLowerCase(Locale.ROOT), _ -> new TreeMap<>());
             if (!options.computeIfAbsent(router.group(2).toLowerCase(Locale.ROOT), _ -> value)
                     .equals(value)) {
-                problems.add("the label %s is there twice".formatted(Route.quoteForMessage(name)));
+                problems.add(TraefikText.TRAEFIK_LABEL_TWICE.format(Route.quoteForMessage(name)));
             }
         }
     }
@@ -281,17 +276,15 @@ final class TraefikLabels {
         String text = options.getOrDefault("rule", "");
         int port = resolveTargetPort(options);
         if (text.isEmpty()) {
-            problems.add("router %s has no rule: check its name in all labels".formatted(Route.quoteForMessage(name)));
+            problems.add(TraefikText.ROUTER_WITHOUT_RULE.format(Route.quoteForMessage(name)));
         } else if (!new TraefikRule(text, port).isUnderstood()) {
-            problems.add(
-                    "Panal does not understand the rule %s: it knows Host(`NAME.DOMAIN`), Path, PathPrefix, !, && and ||"
-                            .formatted(Route.quoteForMessage(text)));
+            problems.add(TraefikText.UNKNOWN_TRAEFIK_RULE.format(Route.quoteForMessage(text)));
         }
         String service = options.getOrDefault(
                 "service", ports.keySet().stream().findFirst().orElse(""));
         String scheme = schemes.getOrDefault(stripProviderSuffix(service.toLowerCase(Locale.ROOT)), "http");
         if (scheme.equals("h2c")) {
-            warnings.add("scheme=h2c holds only for gRPC: other requests reach the tasks by HTTP/1.1");
+            warnings.add(TraefikText.H2C_ONLY_FOR_GRPC.format());
         }
         var router = RouteClaim.Router.of(options, port, hasGuardOfTraefik1);
         return scheme.equals("https") ? router.withBackendTls() : router;
@@ -307,8 +300,8 @@ final class TraefikLabels {
                         : Optional.ofNullable(ports.get(stripProviderSuffix(service.toLowerCase(Locale.ROOT)))))
                 .filter(number -> number > 0 && number <= 65_535);
         if (port.isEmpty()) {
-            problems.add("a router needs exactly one label traefik.http.services.%s.loadbalancer.server.port"
-                    .formatted(service == null ? "NAME" : Printable.line(service, 100)));
+            problems.add(
+                    TraefikText.ROUTER_NEEDS_ONE_PORT.format(service == null ? "NAME" : Printable.line(service, 100)));
         }
         return port.orElse(1);
     }

@@ -1,5 +1,6 @@
 package io.panal.api.model;
 
+import io.panal.api.reason.TraefikText;
 import io.panal.api.setting.ValueType;
 import io.panal.api.text.Booleans;
 import io.panal.api.text.Durations;
@@ -172,7 +173,7 @@ public record TraefikMiddleware(Map<String, String> options) {
         return options.keySet().stream()
                 .findFirst()
                 .flatMap(name -> effectOfOmitting(name.split("\\.", 2)[0]))
-                .map("it has no effect: "::concat);
+                .map(TraefikText.MIDDLEWARE_IGNORED::format);
     }
 
     /// Translates the middleware to proxy rules for requests to `host`.
@@ -181,27 +182,27 @@ public record TraefikMiddleware(Map<String, String> options) {
     public List<RouteRule> toRules(String host, HttpsSettings settings) {
         if (usersFile().isPresent()) {
             throw new IllegalArgumentException(
-                    "Panal has not read the file in its option \"%s\": name a copy with --traefik-file %s=COPY"
-                            .formatted(USERS_FILE, Printable.line(stringOption(USERS_FILE), 100)));
+                    TraefikText.USERS_FILE_NOT_READ.format(USERS_FILE, Printable.line(stringOption(USERS_FILE), 100)));
         }
         if (options.isEmpty()) {
-            throw new IllegalArgumentException("it is empty, or Traefik's files define it twice");
+            throw new IllegalArgumentException(TraefikText.MIDDLEWARE_EMPTY.format());
         }
         NavigableSet<String> types = new TreeSet<>();
         options.forEach((name, value) -> {
             if (!SUPPORTED_OPTION.matcher(name + "=" + value).matches() || name.contains("=")) {
                 throw new IllegalArgumentException(
-                        "Panal does not understand its option " + Route.quoteForMessage(name));
+                        TraefikText.UNKNOWN_MIDDLEWARE_OPTION.format(Route.quoteForMessage(name)));
             }
             if (name.endsWith(".depth")
                     && value.equals("1")
                     && settings.trustedProxies().isEmpty()) {
-                throw new IllegalArgumentException("it expects a proxy before it: name that with --trusted-proxies");
+                throw new IllegalArgumentException(TraefikText.MIDDLEWARE_EXPECTS_PROXY.format());
             }
             types.add(name.split("\\.", -1)[0]);
         });
         if (types.size() > 1) {
-            throw new IllegalArgumentException("it has several types: " + String.join(", ", types));
+            throw new IllegalArgumentException(
+                    TraefikText.MIDDLEWARE_OF_SEVERAL_TYPES.format(String.join(", ", types)));
         }
         return switch (types.first()) {
             case "ipallowlist", "ipwhitelist" ->
@@ -237,8 +238,7 @@ public record TraefikMiddleware(Map<String, String> options) {
         if (!regex.matches()
                 || !replacement.matches()
                 || !replacement.group(2).contains(regex.group("repeated") == null ? "1" : "3")) {
-            throw new IllegalArgumentException(
-                    "Panal replaces only the beginning of a path, as in ^/old/(.*) by /new/$1");
+            throw new IllegalArgumentException(TraefikText.ONLY_PREFIX_IS_REPLACED.format("^/old/(.*)", "/new/$1"));
         }
         String repeated =
                 Objects.requireNonNullElse(regex.group("repeated"), "").replace("\\", "");
@@ -255,8 +255,7 @@ public record TraefikMiddleware(Map<String, String> options) {
     /// An error page for a success status may hide the application, and a page for 401 may be the sign-in page.
     private List<RouteRule> validateErrorPages() {
         if (!listOption("errors.status").stream().allMatch(range -> range.matches("(?!401)[45][0-9-]+"))) {
-            throw new IllegalArgumentException(
-                    "Panal has no error pages, and this one may hide a page or sign users in");
+            throw new IllegalArgumentException(TraefikText.NO_ERROR_PAGES.format());
         }
         return List.of();
     }
@@ -265,7 +264,7 @@ public record TraefikMiddleware(Map<String, String> options) {
     private List<RouteRule> rateLimitRules() {
         String written = options.getOrDefault("ratelimit.period", "1");
         Duration period = Durations.parse(written.matches("[0-9]+") ? written + "s" : written)
-                .orElseThrow(() -> new IllegalArgumentException("its period is no duration"));
+                .orElseThrow(() -> new IllegalArgumentException(TraefikText.PERIOD_IS_NO_DURATION.format()));
         int average = intOption("ratelimit.average");
         return average == 0
                 ? List.of()
@@ -289,7 +288,7 @@ public record TraefikMiddleware(Map<String, String> options) {
     /// the host. The supported form of expression guarantees the same result for all other URLs.
     private List<RouteRule> redirectRules(String host) {
         if (host.equals(Route.ANY_HOST)) {
-            throw new IllegalArgumentException("Panal redirects only for a rule with Host");
+            throw new IllegalArgumentException(TraefikText.REDIRECT_NEEDS_HOST.format());
         }
         String regex = stringOption("redirectregex.regex").replace("\\/", "/");
         String replacement = stringOption("redirectregex.replacement").replaceAll("\\$\\{([0-9])}", "\\$$1");
@@ -308,7 +307,7 @@ public record TraefikMiddleware(Map<String, String> options) {
                                 other.group(1), booleanOption("redirectregex.permanent") ? 301 : 302));
             }
         }
-        throw new IllegalArgumentException("Panal understands only redirects from one host to another");
+        throw new IllegalArgumentException(TraefikText.ONLY_HOST_REDIRECTS.format());
     }
 
     /// Translates a `headers` middleware to rules for CORS, security headers and custom headers.
@@ -319,7 +318,7 @@ public record TraefikMiddleware(Map<String, String> options) {
         if ((!allowed.isEmpty() && !allowed.contains(host))
                 || (booleanOption("headers.sslforcehost")
                         && !List.of("", host).contains(stringOption("headers.sslhost")))) {
-            throw new IllegalArgumentException("it does not allow the host " + host);
+            throw new IllegalArgumentException(TraefikText.HOST_NOT_ALLOWED_BY_MIDDLEWARE.format(host));
         }
         List<RouteRule> rules = new ArrayList<>();
         if (options.keySet().stream().anyMatch(name -> name.startsWith("headers.accesscontrol"))) {
@@ -372,7 +371,7 @@ public record TraefikMiddleware(Map<String, String> options) {
         for (String expression : listOption("headers.accesscontrolalloworiginlistregex")) {
             Matcher parts = ORIGIN_REGEX.matcher(expression.replace("\\.", "."));
             if (!parts.matches()) {
-                throw new IllegalArgumentException("Panal understands only origins of a domain and its subdomains");
+                throw new IllegalArgumentException(TraefikText.ONLY_DOMAIN_ORIGINS.format());
             }
             if (parts.group("some") == null) {
                 origins.add("https://" + parts.group("domain"));
@@ -402,14 +401,13 @@ public record TraefikMiddleware(Map<String, String> options) {
     /// Parses a middleware option as a boolean; false if the option is not set.
     private boolean booleanOption(String option) {
         return Booleans.parse(options.getOrDefault(option, "false"))
-                .orElseThrow(() ->
-                        new IllegalArgumentException("its option %s is neither true nor false".formatted(option)));
+                .orElseThrow(() -> new IllegalArgumentException(TraefikText.OPTION_IS_NO_BOOLEAN.format(option)));
     }
 
     /// Parses a middleware option as a non-negative integer; 0 if the option is not set.
     private int intOption(String option) {
         if (!stringOption(option).matches("[0-9]{0,9}")) {
-            throw new IllegalArgumentException("its option %s is no number".formatted(option));
+            throw new IllegalArgumentException(TraefikText.OPTION_IS_NO_NUMBER.format(option));
         }
         return Integer.parseInt("0" + stringOption(option));
     }
@@ -420,11 +418,11 @@ public record TraefikMiddleware(Map<String, String> options) {
     /// @return empty if Panal does not ignore the type
     private static Optional<String> effectOfOmitting(String type) {
         return switch (type) {
-            case "retry" -> Optional.of("Panal tries another task only if it gets no connection");
-            case "circuitbreaker" -> Optional.of("a service that fails still gets its requests");
-            case "buffering" -> Optional.of("requests and responses are streamed");
-            case "contenttype" -> Optional.of("responses keep the type that the application gives them");
-            case "errors" -> Optional.of("clients see the application's own error pages");
+            case "retry" -> Optional.of(TraefikText.RETRIES_ONLY_CONNECTIONS.format());
+            case "circuitbreaker" -> Optional.of(TraefikText.NO_CIRCUIT_BREAKER.format());
+            case "buffering" -> Optional.of(TraefikText.NO_BUFFERING.format());
+            case "contenttype" -> Optional.of(TraefikText.CONTENT_TYPE_KEPT.format());
+            case "errors" -> Optional.of(TraefikText.OWN_ERROR_PAGES.format());
             default -> Optional.empty();
         };
     }

@@ -1,6 +1,7 @@
 package io.panal.api.model;
 
 import io.panal.api.reason.PreflightText;
+import io.panal.api.reason.VolumeCheckText;
 import io.panal.api.setting.LabelPlace;
 import io.panal.api.setting.Setting;
 import java.util.List;
@@ -71,18 +72,15 @@ public record VolumeUse(
         return bySlot(service).stream().flatMap(List::stream);
     }
 
-    /// Returns a warning for each volume whose changed driver options have no effect on existing copies. Each
-    /// warning continues "service NAME ...".
+    /// Returns a warning for each volume whose changed driver options have no effect on existing copies.
     ///
     /// @param previous the driver options by volume name, before the update
     public static List<String> changedOptionsWarnings(
-            Map<String, Map<String, String>> previous, Map<String, Map<String, String>> next) {
+            String service, Map<String, Map<String, String>> previous, Map<String, Map<String, String>> next) {
         return previous.entrySet().stream()
                 .filter(was -> !was.getKey().isEmpty()
                         && !next.getOrDefault(was.getKey(), was.getValue()).equals(was.getValue()))
-                .map(was ->
-                        "keeps the previous driver_opts of volume %s on each node that has it: give the volume another name"
-                                .formatted(was.getKey()))
+                .map(was -> VolumeCheckText.KEEPS_DRIVER_OPTIONS.format(service, was.getKey()))
                 .toList();
     }
 

@@ -49,13 +49,13 @@ public enum ControlText implements ReasonKind {
             "{} {} was removed: deploy the release's file instead",
             "ya no existe $2 ($1): despliega en su lugar el archivo de la versión"),
     AWAITS_FENCE_OF_TASK(
-            "waits for the fence to end the previous task on {}",
+            "waits for the fence to end the previous task on {~}",
             "espera a que la protección termine la tarea anterior en $1"),
     AWAITS_WRITER_OF_SHARE(
-            "waits for {1}, where the previous task may still write to its share; if {1} is switched off, run `docker node rm {1}`",
+            "waits for {1~}, where the previous task may still write to its share; if {1~} is switched off, run `docker node rm {1~}`",
             "espera a $1, donde la tarea anterior aún puede escribir en su recurso compartido; si $1 está apagado, ejecuta `docker node rm $1`"),
     AWAITS_UNCONFIRMED_FENCE(
-            "waits for {}, which was lost before it confirmed the fence of the previous task",
+            "waits for {~}, which was lost before it confirmed the fence of the previous task",
             "espera a $1, que se perdió antes de confirmar la protección de la tarea anterior"),
 
     // Services

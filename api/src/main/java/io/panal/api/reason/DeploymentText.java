@@ -79,13 +79,13 @@ public enum DeploymentText implements ReasonKind {
 
     // Tasks that do not run
     FURTHER_TASKS("and {} more tasks", "y $1 tareas más"),
-    TASK_STATE("{} ({*} ago)", "estado $1 (hace $2)"),
-    TASK_STATE_BECAUSE("{}, {*} ({*} ago)", "estado $1, $2 (hace $3)"),
+    TASK_STATE("{=} ({*} ago)", "$1 (hace $2)"),
+    TASK_STATE_BECAUSE("{=}, {*} ({*} ago)", "$1, $2 (hace $3)"),
     TASK_STATE_AFTER_FAILURE(
-            "{}; the task before {}: {*} ({*} ago)", "estado $1; la tarea anterior quedó en $2: $3 (hace $4)"),
+            "{=}; the task before {=}: {*} ({*} ago)", "$1; la tarea anterior consta como $2: $3 (hace $4)"),
     TASK_STATE_AFTER_FAILURES(
-            "{}; the task before {}: {*} ({*} ago), as did {} before it",
-            "estado $1; la tarea anterior quedó en $2: $3 (hace $4), igual que $5 antes"),
+            "{=}; the task before {=}: {*} ({*} ago), as did {} before it",
+            "$1; la tarea anterior consta como $2: $3 (hace $4), igual que $5 antes"),
     ACCEPTS_ANOTHER_TASK("accepts another task", "acepta otra tarea"),
     NO_REASONS_BY_NODE(
             "this daemon does not report reasons for each node", "este daemon no informa de los motivos de cada nodo"),

@@ -12,7 +12,7 @@ public enum EnvironmentText implements ReasonKind {
     SETTINGS_CHANGED_MEANWHILE(
             "another client has just changed the {} of stack {}: try again",
             "otro cliente acaba de cambiar un ajuste ($1) del stack $2: inténtalo de nuevo"),
-    NO_RELEASE_TO_PROMOTE(
+    STACK_LACKS_RELEASE(
             "stack {1} has no release {2}: `panal stack history {1}` lists its releases",
             "el stack $1 no tiene la versión $2: `panal stack history $1` muestra sus versiones"),
     PROMOTED_RELEASE_UNPROVEN(

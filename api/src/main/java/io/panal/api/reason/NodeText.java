@@ -14,7 +14,7 @@ public enum NodeText implements ReasonKind {
             "revisa su red, su alimentación y su carga; `panal events` lista las caídas. Los volúmenes con $1=auto lo dejan solos; para mover el resto, ejecuta `docker node update --availability drain $2`"),
     LAST_REPORT("its last report: {*}", "su último informe: $1"),
     NODE_IS_DOWN("node {} is down", "el nodo $1 está caído"),
-    NODE_HAS_STATE("node {} is {}", "el nodo $1 está en estado $2"),
+    NODE_HAS_STATE("node {} is {=}", "el nodo $1 está en estado $2"),
     RELEASE_UNSUPPORTED(
             "node {} runs Panal {}, which {} does not support: it gets no orders",
             "el nodo $1 ejecuta Panal $2, que $3 no admite: no recibe órdenes"),

@@ -25,7 +25,7 @@ public enum PlacementText implements ReasonKind {
     NO_SUBNET(
             "network {} has no subnet: the address pool is used up",
             "la red $1 no tiene subred: no quedan direcciones"),
-    NO_ADDRESS("network {} has no free address: {\"}", "la red $1 no tiene direcciones libres: $2"),
+    NO_ADDRESS("network {} has no free address: {*}", "la red $1 no tiene direcciones libres: $2"),
 
     // Dependencies
     AWAITS_PRE_START(
@@ -57,8 +57,8 @@ public enum PlacementText implements ReasonKind {
             "su daemon no tiene memoria para más secretos, configs y especificaciones"),
     CONSTRAINTS_UNMET("does not meet the constraints", "no cumple las restricciones"),
     CONSTRAINT_UNMET("does not meet {}", "no cumple $1"),
-    OTHER_PLATFORM("is {}, and the image is for {+}", "es $1, y la imagen es para $2"),
-    PORT_TAKEN_BY("port {} is taken by {}", "el puerto $1 está ocupado por $2"),
+    OTHER_PLATFORM("is {~}, and the image is for {+}", "es $1, y la imagen es para $2"),
+    PORT_TAKEN_BY("port {} is taken by {~}", "el puerto $1 está ocupado por $2"),
     VOLUME_ELSEWHERE("does not have volume {}, which is on {}", "no tiene el volumen $1, que está en $2"),
     PORT_TAKEN("a port is taken", "un puerto está ocupado"),
     REPLICA_LIMIT(

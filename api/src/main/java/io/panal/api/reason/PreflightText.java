@@ -99,7 +99,7 @@ public enum PreflightText implements ReasonKind {
             "volume {} was made with driver options, but this node lacks it: create it here with `docker volume create --opt`, or give the service its driver_opts",
             "el volumen $1 se creó con opciones de driver, pero este nodo no lo tiene: créalo aquí con `docker volume create --opt`, o da al servicio sus driver_opts"),
     VOLUME_STILL_IN_DOCKER(
-            "volume {} is still in Docker on {+}: stop what uses it there, and run `panal volume carry {+}`; or, to start with an empty one, give the volume the label {}=true",
+            "volume {} is still in Docker on {~}: stop what uses it there, and run `panal volume carry {+}`; or, to start with an empty one, give the volume the label {}=true",
             "el volumen $1 sigue en Docker en $2: detén allí lo que lo usa, y ejecuta `panal volume carry $3`; o, para empezar con uno vacío, pon al volumen la etiqueta $4=true"),
     DATA_ON_UNAVAILABLE_DISK(
             "its data in volume {} is on the disk of {}, which cannot take it now; the volume's label {}=false lets it start without",

@@ -28,6 +28,11 @@ public interface ReasonKind {
                     : switch (hole.content()) {
                         case WORD, WORDS, NAMES -> Reason.plain(value.toString());
                         case REASON -> StoredSentences.recover(value.toString());
+                        case NAME_OR_REASON ->
+                            value.toString().contains(" ")
+                                    ? StoredSentences.recover(value.toString())
+                                    : Reason.plain(value.toString());
+                        case STATE -> StateText.find(value.toString()).orElseGet(() -> Reason.plain(value.toString()));
                         case QUOTATION -> Reason.quotation(value.toString());
                     };
         }

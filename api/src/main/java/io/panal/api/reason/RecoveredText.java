@@ -58,6 +58,8 @@ public enum RecoveredText implements ReasonKind {
     KEY_NEEDS_JSON(
             "{}.io.panal.{}: write a JSON object, such as {+}", "$1.io.panal.$2: escribe un objeto JSON, como $3"),
     SHARE_WITH_DEVICE("volume {} ({})", "el volumen $1 ($2)"),
+    SECRET_TARGET("secret target {+}", "el secreto con destino $1"),
+    CONFIG_TARGET("config target {+}", "la configuración con destino $1"),
     BIND_SOURCE_MISSING(
             "invalid mount config for type \"bind\": bind source path does not exist: {+}",
             "el origen del montaje bind no existe: $1");

@@ -35,7 +35,7 @@ public enum RequestText implements ReasonKind {
             "este manager está leyendo los repositorios de otros usuarios: inténtalo de nuevo"),
 
     // Shells and logs
-    TASK_IS_NOT_RUNNING("the task is not running: it is {}", "la tarea no está en marcha: su estado es $1"),
+    TASK_IS_NOT_RUNNING("the task is not running: it is {=}", "la tarea no está en marcha: consta como $1"),
     TASK_ON_UNREACHED_NODE(
             "the task runs on {}, whose engine cannot be reached through {}: start the dashboard with --host tcp://... to reach all nodes",
             "la tarea se ejecuta en $1, a cuyo motor no se llega a través de $2: arranca el panel con --host tcp://... para llegar a todos los nodos"),

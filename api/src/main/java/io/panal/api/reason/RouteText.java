@@ -57,7 +57,7 @@ public enum RouteText implements ReasonKind {
     RENEW_TO_SKIP_WAIT(
             "for a certificate, `panal route renew {+}` then skips the wait",
             "para un certificado, `panal route renew $1` evita después la espera"),
-    OF_ROUTE("{+} (service {}): {*}", "$1 (servicio $2): $3"),
+    OF_ROUTE("{~} (service {}): {*}", "$1 (servicio $2): $3"),
     WILDCARD_FAILED(
             "{} has no certificate, so the names below it use separate ones: {*}",
             "$1 no tiene certificado, así que los nombres bajo él usan certificados propios: $2"),

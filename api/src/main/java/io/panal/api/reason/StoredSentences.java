@@ -41,8 +41,10 @@ public final class StoredSentences {
     /// @param texts the values found so far
     private record Search(String sentence, Predicate<String> accepts, List<String> texts) {}
 
-    /// The kinds that have words, the most specific first. Mere punctuation would match any program's text.
+    /// The kinds that have words, the most specific first. Mere punctuation would match any program's text, and
+    /// so would a state's word outside its hole.
     private static final List<Candidate> CANDIDATES = ReasonKinds.all().stream()
+            .filter(kind -> !(kind instanceof StateText))
             .map(Candidate::of)
             .filter(candidate -> candidate.fixedText().chars().anyMatch(Character::isLetter))
             .sorted(Comparator.comparingInt(candidate -> -candidate.fixedText().length()))
@@ -154,10 +156,11 @@ public final class StoredSentences {
                         .orElse(texts.get());
         Object[] values = chosen.toArray();
         for (Hole hole : template.holes()) {
-            if (hole.content() == Content.REASON) {
-                values[hole.index()] = read(chosen.get(hole.index()), depth + 1);
+            String text = chosen.get(hole.index());
+            if (hole.content() == Content.REASON || (hole.content() == Content.NAME_OR_REASON && text.contains(" "))) {
+                values[hole.index()] = read(text, depth + 1);
             } else if (hole.content() == Content.QUOTATION) {
-                values[hole.index()] = readQuotation(chosen.get(hole.index()), depth + 1);
+                values[hole.index()] = readQuotation(text, depth + 1);
             }
         }
         Reason reason = candidate.kind().with(values);
@@ -188,7 +191,8 @@ public final class StoredSentences {
             return false;
         }
         Hole first = template.holes().getFirst();
-        return first.content() == Content.WORDS && texts.get(first.index()).contains(": ");
+        boolean takesNames = first.content() == Content.WORDS || first.content() == Content.NAME_OR_REASON;
+        return takesNames && texts.get(first.index()).contains(": ");
     }
 
     /// Returns the shortest accepted values with which a template gives the sentence.
@@ -216,6 +220,7 @@ public final class StoredSentences {
             String text = sentence.substring(from, end);
             search.texts().set(hole.index(), text);
             if (search.accepts().test(text)
+                    && (hole.content() != Content.STATE || StateText.find(text).isPresent())
                     && fillHoles(search, end + suffix.length(), holes.subList(1, holes.size()))) {
                 return true;
             }
@@ -226,7 +231,8 @@ public final class StoredSentences {
 
     /// Returns the position at which a hole's value ends at the latest.
     private static int findLongestEnd(String sentence, int from, Content content) {
-        int blank = content == Content.WORD || content == Content.NAMES ? sentence.indexOf(' ', from) : -1;
+        boolean endsAtBlank = content == Content.WORD || content == Content.NAMES || content == Content.STATE;
+        int blank = endsAtBlank ? sentence.indexOf(' ', from) : -1;
         while (content == Content.NAMES && blank > from && sentence.charAt(blank - 1) == ',') {
             blank = sentence.indexOf(' ', blank + 1);
         }

@@ -6,8 +6,9 @@ import java.util.List;
 /// The sentence of a kind of reason in each language.
 ///
 /// The English sentence has a hole for each value: `{}` for a word, `{+}` for several, `{,}` for names with commas
-/// between them, `{*}` for a further reason, and `{"}` for another program's text. Holes take the values in their
-/// order, unless they have numbers, as `{2}` and `{1*}` do. A translation names the values by `$1`, `$2`.
+/// between them, `{*}` for a further reason, `{~}` for a name or a phrase in its place, `{=}` for a word of
+/// [StateText], and `{"}` for another program's text. Holes take the values in their order, unless they have
+/// numbers, as `{2}` and `{1*}` do. A translation names the values by `$1`, `$2`.
 ///
 /// @param plainEnglish what the page shows in place of a terse sentence of Docker; empty if it shows the sentence
 public record Wording(String english, String spanish, String plainEnglish) {
@@ -17,6 +18,8 @@ public record Wording(String english, String spanish, String plainEnglish) {
         WORDS,
         NAMES,
         REASON,
+        NAME_OR_REASON,
+        STATE,
         QUOTATION
     }
 
@@ -73,6 +76,8 @@ public record Wording(String english, String spanish, String plainEnglish) {
                 case '+' -> Content.WORDS;
                 case ',' -> Content.NAMES;
                 case '*' -> Content.REASON;
+                case '~' -> Content.NAME_OR_REASON;
+                case '=' -> Content.STATE;
                 case '"' -> Content.QUOTATION;
                 default -> Content.WORD;
             };

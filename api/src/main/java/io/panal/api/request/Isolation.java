@@ -1,6 +1,7 @@
 package io.panal.api.request;
 
 import io.panal.api.model.ContainerSpec;
+import io.panal.api.reason.ServiceCheckText;
 import java.util.Base64;
 import java.util.List;
 
@@ -29,19 +30,18 @@ public final class Isolation {
         if (privileges.credentialSpec().stream()
                 .flatMap(spec -> spec.values().stream())
                 .anyMatch(value -> !value.isEmpty())) {
-            throw ApiRefusal.invalid("CredentialSpec is only for Windows containers: leave it out");
+            throw ApiRefusal.invalid(ServiceCheckText.CREDENTIAL_SPEC_UNSUPPORTED.format());
         }
         privileges
                 .selinuxContext()
                 .filter(context -> !(context.user() + context.role() + context.type() + context.level()).isEmpty())
                 .ifPresent(_ -> {
-                    throw ApiRefusal.invalid("SELinuxContext is not supported: leave it out");
+                    throw ApiRefusal.invalid(ServiceCheckText.SELINUX_UNSUPPORTED.format());
                 });
         privileges.seccomp().ifPresent(Isolation::checkSeccomp);
         privileges.appArmor().ifPresent(profile -> {
             if (!List.of("", "default", "disabled").contains(profile.mode())) {
-                throw ApiRefusal.invalid(
-                        "AppArmor: mode \"%s\" is neither default nor disabled".formatted(profile.mode()));
+                throw ApiRefusal.invalid(ServiceCheckText.INVALID_APPARMOR_MODE.format(profile.mode()));
             }
         });
     }
@@ -49,16 +49,15 @@ public final class Isolation {
     /// Validates a service's seccomp mode. A Base64 profile is required for `custom`, and forbidden otherwise.
     private static void checkSeccomp(ContainerSpec.Privileges.Profile seccomp) {
         if (!List.of("", "default", "unconfined", "custom").contains(seccomp.mode())) {
-            throw ApiRefusal.invalid(
-                    "Seccomp: mode \"%s\" is neither default, unconfined nor custom".formatted(seccomp.mode()));
+            throw ApiRefusal.invalid(ServiceCheckText.INVALID_SECCOMP_MODE.format(seccomp.mode()));
         }
         if (seccomp.mode().equals("custom") == seccomp.profile().isEmpty()) {
-            throw ApiRefusal.invalid("Seccomp: mode custom needs a profile, and other modes allow none");
+            throw ApiRefusal.invalid(ServiceCheckText.SECCOMP_PROFILE_MISMATCH.format());
         }
         try {
             var _ = Base64.getDecoder().decode(seccomp.profile());
         } catch (IllegalArgumentException _) {
-            throw ApiRefusal.invalid("Seccomp: the profile is not in base 64");
+            throw ApiRefusal.invalid(ServiceCheckText.SECCOMP_PROFILE_NOT_BASE64.format());
         }
     }
 }

@@ -5,6 +5,8 @@ import io.panal.api.model.PortConfig;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TaskTemplate;
+import io.panal.api.reason.PlanText;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.reason.SpecText;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -274,15 +276,14 @@ public final class ServiceRules {
     private static void checkAddress(PortConfig port) {
         port.explicitAddress().ifPresent(written -> {
             String address = PortAddresses.canonical(written)
-                    .orElseThrow(() ->
-                            ApiRefusal.invalid("EndpointSpec: the text after @ in the port's name \"%s\" is not %s"
-                                    .formatted(port.name(), PortAddresses.EXPECTED)));
+                    .orElseThrow(() -> ApiRefusal.invalid(
+                            ServiceCheckText.PORT_NAME_WITHOUT_ADDRESS.format(port.name(), PortAddresses.EXPECTED)));
             if (!address.equals(written)) {
                 throw ApiRefusal.invalid(SpecText.ADDRESS_NOT_CANONICAL.format(written, address));
             }
         });
         if (port.address().equals("::1") && port.protocol() == PortConfig.Protocol.UDP) {
-            throw ApiRefusal.invalid("EndpointSpec: UDP ports cannot be published on ::1: use 127.0.0.1");
+            throw ApiRefusal.invalid("EndpointSpec: " + PlanText.UDP_ON_IPV6_LOOPBACK.format());
         }
     }
 

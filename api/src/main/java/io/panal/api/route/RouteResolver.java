@@ -9,6 +9,7 @@ import io.panal.api.model.RouteRule;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TraefikFiles;
+import io.panal.api.reason.RouteCheckText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,8 +93,7 @@ public record RouteResolver(
                     .filter(name -> name.startsWith(UNRESOLVED_PREFIX))
                     .findFirst()
                     .map(name ->
-                            "clients get 503, because the auth service %s is not found: deploy it, or write its full name"
-                                    .formatted(name.substring(UNRESOLVED_PREFIX.length())))
+                            RouteCheckText.AUTH_SERVICE_NOT_FOUND.format(name.substring(UNRESOLVED_PREFIX.length())))
                     .orElse(
                             complete.warnings().contains(RouteClaim.NOT_STICKY) && !hasOneTask(spec)
                                     ? RouteClaim.NOT_STICKY

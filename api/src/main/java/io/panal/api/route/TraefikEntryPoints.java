@@ -8,6 +8,7 @@ import io.panal.api.model.RouteClaim.Router;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.TraefikFiles;
 import io.panal.api.model.TraefikFiles.EntryPoint;
+import io.panal.api.reason.TraefikText;
 import io.panal.api.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +40,7 @@ public record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
             return claim;
         }
         if (isConfined && (!ofFiles.isEmpty() || claim.hosts().contains(Route.ANY_HOST))) {
-            return claim.withRejection(
-                    "a deployer has written the service, so each of its routers must be in its labels, and name a Host");
+            return claim.withRejection(TraefikText.DEPLOYERS_ROUTERS_NEED_HOST.format());
         }
         Optional<String> exclusion =
                 ofLabels.routes().isEmpty() ? Optional.empty() : files.exclusionReason(spec, settings);
@@ -61,7 +61,7 @@ public record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         claim.routers().stream()
                 .filter(this::isPrivate)
                 .flatMap(router -> exposureError(router).stream())
-                .forEach(reason -> warnings.add("one of its routers gets no route, because " + reason));
+                .forEach(reason -> warnings.add(TraefikText.ROUTER_GETS_NO_ROUTE.format(reason)));
         List<Route> routes = RouteClaim.ofRouters(serving, List.of()).routes();
         return new RouteClaim(routes, true, "", claim.routers(), warnings);
     }
@@ -141,17 +141,16 @@ public record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         for (String name : names) {
             boolean isImplied = name.equals(DEFAULT_TLS)
                     && (files.hasEntryPoints() || router.tlsOptions().isEmpty());
-            String subject = "the TLS options " + Printable.line(name, 100);
+            String printable = Printable.line(name, 100);
             if (!files.tlsOptions().containsKey(name) && !isImplied) {
-                throw new IllegalArgumentException(
-                        subject + " may ask clients for a certificate: name their file with --traefik-file");
+                throw new IllegalArgumentException(TraefikText.TLS_OPTIONS_UNKNOWN.format(printable));
             }
             for (String key : files.tlsOptions().getOrDefault(name, List.of())) {
                 if (!TLS_TUNING.matcher(key).matches()) {
-                    throw new IllegalArgumentException("%s have %s, and Panal cannot ask clients for a certificate"
-                            .formatted(subject, Printable.line(key, 100)));
+                    throw new IllegalArgumentException(
+                            TraefikText.TLS_OPTIONS_ASK_CLIENTS.format(printable, Printable.line(key, 100)));
                 }
-                warnings.add(subject + " have no effect: Panal offers TLS 1.2 and 1.3 with its own ciphers");
+                warnings.add(TraefikText.TLS_OPTIONS_IGNORED.format(printable));
             }
         }
         return warnings;
@@ -171,12 +170,10 @@ public record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
                         .anyMatch(entry -> entry.middlewares().isEmpty())
                 && router.middlewares().isEmpty();
         if (hidden.isPresent() && !isOpenToAll) {
-            return Optional.of(
-                    "the entry point \"%s\" may be private: if everybody may use it, name it with --traefik-entrypoints"
-                            .formatted(Printable.line(hidden.get(), 100)));
+            return Optional.of(TraefikText.ENTRY_POINT_MAY_BE_PRIVATE.format(Printable.line(hidden.get(), 100)));
         }
         return files.hasEntryPoints() && publicEntryPoints(router).findAny().isEmpty()
-                ? Optional.of("Traefik does not serve it either: its entry points are missing, or only redirect")
+                ? Optional.of(TraefikText.ENTRY_POINTS_MISSING.format())
                 : Optional.empty();
     }
 

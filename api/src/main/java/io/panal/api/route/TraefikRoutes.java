@@ -9,6 +9,7 @@ import io.panal.api.model.RouteRule;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.TraefikFiles;
 import io.panal.api.model.TraefikMiddleware;
+import io.panal.api.reason.TraefikText;
 import io.panal.api.text.Printable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -121,12 +122,12 @@ final class TraefikRoutes {
                     continue;
                 }
                 if (named.matchesAnyHost() && acceptsPlainHttp && redirects) {
-                    warnings.add("a router without a host and without tls=true that redirects to HTTPS gets no route");
+                    warnings.add(TraefikText.REDIRECTING_ROUTER_IGNORED.format());
                     continue;
                 }
                 Route route = addRules(named, router, middlewares, acceptsPlainHttp && !redirects);
                 if (!routes.computeIfAbsent(route.name(), _ -> route).equals(route)) {
-                    throw new IllegalArgumentException("two routers with different middlewares have " + route.name());
+                    throw new IllegalArgumentException(TraefikText.ROUTERS_DIFFER.format(route.name()));
                 }
             }
         }
@@ -151,8 +152,7 @@ final class TraefikRoutes {
         }
         Route route = baseRoute.withRules(rules);
         if (router.needsGuard() && !route.isGuarded()) {
-            throw new IllegalArgumentException(
-                    "only labels of Traefik 1 protect the service: replace them by a middleware, or remove them");
+            throw new IllegalArgumentException(TraefikText.PROTECTED_BY_TRAEFIK_ONE.format());
         }
         warnOfTls(route, hadPlainHttp);
         return route;
@@ -164,23 +164,21 @@ final class TraefikRoutes {
     /// @param hadPlainHttp whether the router accepts plain HTTP in Traefik
     private void warnOfTls(Route route, boolean hadPlainHttp) {
         if (route.rules().contains(new RouteRule.BackendTls())) {
-            warnings.add("Panal connects to the tasks by TLS, and does not verify their certificates");
+            warnings.add(TraefikText.TASK_CERTIFICATES_NOT_VERIFIED.format());
         }
         if (route.matchesAnyHost()) {
             warnings.add(
                     hadPlainHttp
-                            ? "a rule without a host stays on plain HTTP, because no CA gives it a certificate: add Host(`NAME.DOMAIN`)"
-                            : "a rule without a host has a default certificate that clients do not trust: add Host(`NAME.DOMAIN`), or the label "
-                                    + Label.HTTPS_CERTIFICATE);
+                            ? TraefikText.HOSTLESS_RULE_ON_HTTP.format()
+                            : TraefikText.HOSTLESS_RULE_NOT_TRUSTED.format(Label.HTTPS_CERTIFICATE));
         } else if (hadPlainHttp && spec.settings().find(Label.HTTPS_CERTIFICATE).isEmpty()) {
             String remedy = switch (CertificateSource.of(route.host(), resolver.settings())) {
-                case CertificateSource.PrivateCa _ -> "clients must trust the swarm's CA";
+                case CertificateSource.PrivateCa _ -> TraefikText.CLIENTS_MUST_TRUST_CA.format();
                 case CertificateSource.None(String reason) -> reason;
                 case CertificateSource.Acme _, CertificateSource.UserSupplied _ ->
-                    "the CA must be able to validate the name";
+                    TraefikText.CA_MUST_VALIDATE_NAME.format();
             };
-            warnings.add(
-                    "its router allows plain HTTP, but Panal redirects to HTTPS and needs a certificate: " + remedy);
+            warnings.add(TraefikText.PLAIN_HTTP_IS_REDIRECTED.format(remedy));
         }
     }
 
@@ -230,9 +228,7 @@ final class TraefikRoutes {
             if (mayPrecede(other, router)
                     && coversWithoutHost(other, route)
                     && addsGuard(other, router, route, hasPath)) {
-                throw new IllegalArgumentException(
-                        "a router without a host comes first for requests to %s, and may protect it: give this router its middlewares, or a higher priority"
-                                .formatted(route.name()));
+                throw new IllegalArgumentException(TraefikText.HOSTLESS_ROUTER_COMES_FIRST.format(route.name()));
             }
         }
     }
@@ -250,15 +246,12 @@ final class TraefikRoutes {
         // A rule that Panal does not understand may protect any part of what it covers.
         if (precedingRouters(router, route, key)
                 .anyMatch(other -> !router.middlewares().containsAll(other.middlewares()))) {
-            throw new IllegalArgumentException(
-                    "another router with middlewares comes first for some requests to " + route.name());
+            throw new IllegalArgumentException(TraefikText.OTHER_ROUTER_COMES_FIRST.format(route.name()));
         }
         for (int end = route.host().length() + 1; end < key.length(); end++) {
             String shorter = key.substring(0, end);
             if (precedingRouters(router, route, shorter).findAny().isPresent()) {
-                throw new IllegalArgumentException(
-                        "in Traefik, the router of %s hides that of %s: give the longer path the higher priority, or remove it"
-                                .formatted(shorter, route.name()));
+                throw new IllegalArgumentException(TraefikText.ROUTER_HIDES_LONGER_PATH.format(shorter, route.name()));
             }
         }
     }
@@ -301,7 +294,7 @@ final class TraefikRoutes {
                 // The state may still have the service's previous spec.
                 boolean isOfThisSpec = service.labels().equals(spec.labels());
                 if (service.name().equals(spec.name()) ? isOfThisSpec : files.hasEntryPoints()) {
-                    others.put("%d of service %s".formatted(at + 1, service.name()), routers.get(at));
+                    others.put(TraefikText.ROUTER_OF_SERVICE.format(at + 1, service.name()), routers.get(at));
                 }
             }
         }
@@ -316,8 +309,7 @@ final class TraefikRoutes {
             boolean mayCover = covers || mayOverlap(other, route);
             if ((covers && other.priority() > router.priority()) || (mayCover && mayGuard(other, router, route))) {
                 throw new IllegalArgumentException(
-                        "Traefik's router %s comes first for requests to %s, and may protect it"
-                                .formatted(Printable.line(name, 100), route.name()));
+                        TraefikText.NAMED_ROUTER_COMES_FIRST.format(Printable.line(name, 100), route.name()));
             }
         });
     }
@@ -354,8 +346,7 @@ final class TraefikRoutes {
         named.forEach(name -> names.add(Map.entry(name, isImposed)));
         while (!names.isEmpty()) {
             if (found.size() == MIDDLEWARES_MAX) {
-                throw new IllegalArgumentException(
-                        "a router has more than %d middlewares, or a chain contains itself".formatted(MIDDLEWARES_MAX));
+                throw new IllegalArgumentException(TraefikText.TOO_MANY_MIDDLEWARES.format(MIDDLEWARES_MAX));
             }
             Map.Entry<String, Boolean> next = names.remove();
             Definition definition =
@@ -389,22 +380,22 @@ final class TraefikRoutes {
             return new Definition(name, stored.withUsers(files.users()), Optional.empty(), scope);
         }
         if (owners.isEmpty() && !isImposed && !files.hasEntryPoints() && COMPRESSION_NAMES.contains(name)) {
-            warnings.add("no service defines the middleware %s: Panal takes it for compression".formatted(name));
+            warnings.add(TraefikText.MIDDLEWARE_TAKEN_FOR_COMPRESSION.format(name));
             return new Definition(name, new TraefikMiddleware(Map.of("compress", "true")), Optional.empty(), scope);
         }
         if (owners.isEmpty()) {
             String advice = name.endsWith(TraefikFiles.PROVIDER)
-                    ? "name its file with --traefik-file"
-                    : "add labels traefik.http.middlewares.%s.*".formatted(Printable.line(name, 100));
-            throw new IllegalArgumentException("no service defines the middleware %s, and it may protect this one: %s"
-                    .formatted(Printable.line(name, 100), advice));
+                    ? TraefikText.NAME_MIDDLEWARES_FILE.format()
+                    : TraefikText.ADD_MIDDLEWARE_LABELS.format(Printable.line(name, 100));
+            throw new IllegalArgumentException(
+                    TraefikText.MIDDLEWARE_NOT_DEFINED.format(Printable.line(name, 100), advice));
         }
         TraefikMiddleware first = Objects.requireNonNull(
                 TraefikMiddleware.allOf(owners.getFirst().labels()).get(name));
         for (ServiceSpec other : owners) {
             if (!first.equals(TraefikMiddleware.allOf(other.labels()).get(name))) {
-                throw new IllegalArgumentException("the services %s and %s define the middleware %s differently"
-                        .formatted(owners.getFirst().name(), other.name(), Printable.line(name, 100)));
+                throw new IllegalArgumentException(TraefikText.MIDDLEWARE_DEFINED_TWICE.format(
+                        owners.getFirst().name(), other.name(), Printable.line(name, 100)));
             }
         }
         return new Definition(
@@ -427,6 +418,6 @@ final class TraefikRoutes {
 
     /// Prefixes a warning or error with the middleware's name.
     private static String formatMiddlewareMessage(Definition definition, String text) {
-        return "middleware %s: %s".formatted(Printable.line(definition.name(), 100), text);
+        return TraefikText.OF_MIDDLEWARE.format(Printable.line(definition.name(), 100), text);
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.api.schedule;
 
+import io.panal.api.reason.CronText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,12 +14,12 @@ import java.util.TreeSet;
 record CronField(NavigableSet<Integer> values, boolean isWildcard) {
     /// The five cron fields, each with a range and any symbolic names.
     enum Kind {
-        MINUTE("minute", 0, 59, ""),
-        HOUR("hour", 0, 23, ""),
-        DAY("day of the month", 1, 31, ""),
-        MONTH("month", 1, 12, "jan feb mar apr may jun jul aug sep oct nov dec"),
+        MINUTE(CronText.CRON_MINUTE.format(), 0, 59, ""),
+        HOUR(CronText.CRON_HOUR.format(), 0, 23, ""),
+        DAY(CronText.CRON_DAY.format(), 1, 31, ""),
+        MONTH(CronText.CRON_MONTH.format(), 1, 12, "jan feb mar apr may jun jul aug sep oct nov dec"),
         /// The day of the week, where both 0 and 7 mean Sunday.
-        WEEKDAY("day of the week", 0, 7, "sun mon tue wed thu fri sat");
+        WEEKDAY(CronText.CRON_WEEKDAY.format(), 0, 7, "sun mon tue wed thu fri sat");
 
         /// The cron field's name in error messages.
         private final String title;
@@ -48,13 +49,11 @@ record CronField(NavigableSet<Integer> values, boolean isWildcard) {
                     && word.chars().allMatch(letter -> letter >= '0' && letter <= '9');
             int number = isNumber ? Integer.parseInt(word) : -1;
             if (number < min || number > max) {
-                throw new Cron.Malformed("\"%s\" is not a valid %s: it must be from %d to %d%s"
-                        .formatted(
-                                word,
-                                title,
-                                min,
-                                max,
-                                names.isEmpty() ? "" : " or " + named.getFirst() + " to " + named.getLast()));
+                throw new Cron.Malformed(
+                        names.isEmpty()
+                                ? CronText.CRON_VALUE_OUT_OF_RANGE.format(word, title, min, max)
+                                : CronText.CRON_VALUE_OR_NAME_UNKNOWN.format(
+                                        word, title, min, max, named.getFirst(), named.getLast()));
             }
             return number;
         }
@@ -92,7 +91,7 @@ record CronField(NavigableSet<Integer> values, boolean isWildcard) {
         // In `fri-sun`, Sunday is the end of the week: 7, not 0.
         to = kind == Kind.WEEKDAY && to == 0 && from > 0 ? 7 : to;
         if (to < from) {
-            throw new Cron.Malformed("\"%s\" ends before it begins".formatted(text));
+            throw new Cron.Malformed(CronText.CRON_RANGE_REVERSED.format(text));
         }
         int step = stepped.length == 1 ? 1 : parseStep(kind, stepped[1]);
         List<Integer> values = new ArrayList<>();
@@ -109,8 +108,7 @@ record CronField(NavigableSet<Integer> values, boolean isWildcard) {
                 && text.chars().allMatch(letter -> letter >= '0' && letter <= '9');
         int step = isNumber ? Integer.parseInt(text) : 0;
         if (step == 0) {
-            throw new Cron.Malformed(
-                    "\"%s\" is not a valid step for a %s: use a number from 1 upwards".formatted(text, kind.title));
+            throw new Cron.Malformed(CronText.INVALID_CRON_STEP.format(text, kind.title));
         }
         return step;
     }

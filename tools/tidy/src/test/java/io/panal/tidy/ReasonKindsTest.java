@@ -7,6 +7,7 @@ import io.panal.api.reason.KeyText;
 import io.panal.api.reason.ReasonKind;
 import io.panal.api.reason.ReasonKinds;
 import io.panal.api.reason.RecoveredText;
+import io.panal.api.reason.StateText;
 import io.panal.api.reason.Wording;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,9 +73,11 @@ class ReasonKindsTest {
                 .collect(Collectors.toSet());
 
         assertThat(ReasonKinds.all())
-                .filteredOn(kind ->
-                        !(kind instanceof DurationText || kind instanceof RecoveredText || kind instanceof KeyText)
-                                && !used.contains(kind.name()))
+                .filteredOn(kind -> !(kind instanceof DurationText
+                                || kind instanceof RecoveredText
+                                || kind instanceof StateText
+                                || kind instanceof KeyText)
+                        && !used.contains(kind.name()))
                 .isEmpty();
     }
 

@@ -38,8 +38,7 @@ public record Promotion(ClientSession session, String source, ReleaseView tested
         ReleaseView chosen = releases.stream()
                 .filter(release -> number.isEmpty() || number.equals(Long.toString(release.releaseNumber())))
                 .findFirst()
-                .orElseThrow(
-                        () -> CommandFailure.because(EnvironmentText.NO_RELEASE_TO_PROMOTE.format(source, number)));
+                .orElseThrow(() -> CommandFailure.because(EnvironmentText.STACK_LACKS_RELEASE.format(source, number)));
         if (number.isEmpty() && !chosen.verdict().equals(StackRecord.Verdict.SUCCEEDED.word())) {
             // An older release instead would ship other code than the user has just deployed.
             throw CommandFailure.because(

@@ -44,8 +44,10 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         VolumeNotes notes = none();
         for (DeploymentStep step : changes.services()) {
             VolumeUse.changedOptionsWarnings(
-                            driverOptionsByVolume(previousSpec(step)), driverOptionsByVolume(step.spec()))
-                    .forEach(what -> notes.warn(step.subject() + " " + what));
+                            step.spec().name(),
+                            driverOptionsByVolume(previousSpec(step)),
+                            driverOptionsByVolume(step.spec()))
+                    .forEach(notes::warn);
         }
         if (steps.isEmpty()) {
             return notes;

@@ -3,6 +3,7 @@ package io.panal.core.access;
 import io.panal.api.model.Deployment;
 import io.panal.api.model.Id;
 import io.panal.api.model.StackRecord;
+import io.panal.api.reason.LeaderText;
 import io.panal.api.request.Operation;
 import io.panal.core.store.StackHistory;
 import java.util.List;
@@ -303,13 +304,15 @@ record ResponseFilter(Visibility visibility) {
                     .ifPresent(_ -> redactValues(problem));
             return found.isPresent();
         }
-        String name = type.equals("node") ? "node " + object.path("Name").asString("") : "the swarm";
+        String cause = type.equals("node")
+                ? LeaderText.NODE_HAS_PROBLEM.format(object.path("Name").asString(""))
+                : LeaderText.SWARM_HAS_PROBLEM.format();
         problem.put(
                         "ID",
                         type + "/" + object.path("ID").asString("") + "/"
                                 + problem.path("Kind").asString(""))
-                .put("Cause", name + " has a problem")
-                .put("Cure", "ask an administrator to run `panal doctor`")
+                .put("Cause", cause)
+                .put("Cure", LeaderText.ASK_FOR_DOCTOR.format())
                 .remove("Actions");
         return !problem.path("Severity").asString("").equals("note");
     }

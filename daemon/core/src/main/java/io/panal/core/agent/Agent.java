@@ -7,6 +7,7 @@ import io.panal.api.model.PortConfig;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.reason.TaskText;
 import io.panal.api.text.Durations;
 import io.panal.core.Actor;
@@ -154,7 +155,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         for (AgentEvent.FoundTask foundTask : found) {
             LocalTask task = LocalTask.fromFoundTask(foundTask);
             if (foundTask.condition() == AgentEvent.FoundTask.Condition.ENDED_WITH_HOST) {
-                task = task.withStatus(now, TaskState.SHUTDOWN, "its host went down", "", foundTask.exitCode());
+                task = task.withStatus(
+                        now, TaskState.SHUTDOWN, ServiceCheckText.HOST_WENT_DOWN.format(), "", foundTask.exitCode());
             } else if (foundTask.condition() == AgentEvent.FoundTask.Condition.LAPSED) {
                 task = task.withStatus(Fences.leaseExpiredStatus(now), foundTask.exitCode());
             } else if (task.phase() == LocalTask.Phase.ENDED) {

@@ -3,6 +3,7 @@ package io.panal.core.agent;
 import io.panal.api.model.PortConfig;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
+import io.panal.api.reason.ServiceCheckText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -166,7 +167,7 @@ record LocalTask(
     /// matters because a hung program keeps running for the whole stop grace period.
     LocalTask withUnhealthyStatus() {
         Optional<TaskStatus> reported = status.map(last -> last.state() == TaskState.RUNNING
-                ? last.withError(TaskStatus.Reason.OTHER, "unhealthy: it is being stopped")
+                ? last.withError(TaskStatus.Reason.OTHER, ServiceCheckText.STOPPED_AS_UNHEALTHY.format())
                 : last);
         return new LocalTask(order, phase, containerId, pid, ports, facts, reported, checkOutput);
     }
@@ -180,7 +181,12 @@ record LocalTask(
                 : output.substring(0, 100) + "..." + output.substring(output.length() - 127);
         return status.filter(last -> last.state() == TaskState.STARTING && !output.isEmpty())
                 .map(last -> new LocalTask(order, phase, containerId, pid, ports, facts, Optional.empty(), checkOutput)
-                        .withStatus(last.timestamp(), TaskState.STARTING, "its health check fails: " + brief, "", 0))
+                        .withStatus(
+                                last.timestamp(),
+                                TaskState.STARTING,
+                                ServiceCheckText.HEALTH_CHECK_FAILS.format(brief),
+                                "",
+                                0))
                 .orElse(this);
     }
 

@@ -12,6 +12,7 @@ import io.panal.api.model.PortConfig;
 import io.panal.api.model.ServiceExtensions.Hook;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TaskTemplate;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.setting.Setting;
 import io.panal.api.text.StackImageNames;
 import io.panal.api.volume.SystemPaths;
@@ -277,13 +278,14 @@ public final class TaskRequests {
     /// Expands placeholders such as `{{.Task.Slot}}`; throws if the template is invalid.
     private static String expand(TaskTemplate template, String text) {
         return template.expand(text)
-                .orElseThrow(() -> new IllegalArgumentException("expanding template failed: \"%s\"".formatted(text)));
+                .orElseThrow(() -> new IllegalArgumentException(ServiceCheckText.TEMPLATE_NOT_EXPANDED.format(text)));
     }
 
     /// Expands `NAME=VALUE`. The error has only the name, because viewers and alerts get a task's error.
     private static String expandVariable(TaskTemplate template, String pair) {
         return template.expand(pair)
-                .orElseThrow(() -> new IllegalArgumentException("expanding env failed: " + pair.split("=", 2)[0]));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        ServiceCheckText.TASK_VARIABLE_NOT_EXPANDED.format(pair.split("=", 2)[0])));
     }
 
     /// Serializes a value into a field of a JSON object.

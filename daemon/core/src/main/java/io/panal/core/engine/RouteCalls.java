@@ -3,6 +3,7 @@ package io.panal.core.engine;
 import io.panal.api.model.Certificate;
 import io.panal.api.model.Label;
 import io.panal.api.reason.RequestText;
+import io.panal.api.reason.RouteCheckText;
 import io.panal.api.route.CertificateSource;
 import io.panal.api.text.Printable;
 import io.panal.core.manager.control.Command;
@@ -23,7 +24,7 @@ final class RouteCalls {
     static ApiResult caCertificate(View view) {
         return view.issuer()
                 .map(issuer -> ApiResult.HttpResult.json(200, Map.of("Certificate", issuer.rootCertificate())))
-                .orElseGet(() -> ApiResult.HttpResult.error(404, "the swarm creates its CA with its first route"));
+                .orElseGet(() -> ApiResult.HttpResult.error(404, RouteCheckText.NO_CA_BEFORE_FIRST_ROUTE.format()));
     }
 
     /// Asks the leader to renew a hostname's TLS certificate at once, which may be a wildcard. Fails unless Panal

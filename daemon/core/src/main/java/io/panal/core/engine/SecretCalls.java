@@ -11,6 +11,7 @@ import io.panal.api.model.Secret;
 import io.panal.api.model.StackSetting;
 import io.panal.api.reason.LabelText;
 import io.panal.api.reason.RequestText;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.request.ApiRefusal;
 import io.panal.core.access.Stacks;
 import io.panal.core.engine.ApiResult.HttpResult;
@@ -82,7 +83,7 @@ final class SecretCalls {
             throw ApiRefusal.invalid("secret data must be empty when a driver is specified");
         }
         if (spec.driver().isPresent()) {
-            throw new ApiRefusal(501, "secret drivers are not supported: create the secret from a file");
+            throw new ApiRefusal(501, ServiceCheckText.SECRET_DRIVERS_UNSUPPORTED.format());
         }
         if (length == 0 || length >= SECRET_BYTES_LIMIT) {
             throw ApiRefusal.invalid(RequestText.SECRET_DATA_SIZE.format(SECRET_BYTES_LIMIT));
@@ -118,7 +119,7 @@ final class SecretCalls {
         }
         String text = StackSetting.decode(data);
         if (setting == StackSetting.EXPIRY && StackSetting.parseExpiry(text).isEmpty()) {
-            throw new ApiRefusal(400, "an expiry is a time such as 2030-01-31T12:00:00Z");
+            throw new ApiRefusal(400, ServiceCheckText.INVALID_EXPIRY.format());
         }
         if (setting == StackSetting.MAINTENANCE
                 && (text.isBlank() || text.length() > RouteRule.Maintenance.MESSAGE_LENGTH_MAX)) {
@@ -188,13 +189,10 @@ final class SecretCalls {
             return;
         }
         if (!driver.equals(FileTemplate.DRIVER)) {
-            throw ApiRefusal.invalid(
-                    "unrecognized template driver %s: the only one is %s".formatted(driver, FileTemplate.DRIVER));
+            throw ApiRefusal.invalid(ServiceCheckText.UNKNOWN_TEMPLATE_DRIVER.format(driver, FileTemplate.DRIVER));
         }
         FileTemplate.findUnsupportedPlaceholder(data).ifPresent(placeholder -> {
-            throw ApiRefusal.invalid(("%s is not known in a template: use .Service, .Node and .Task, "
-                            + "env \"NAME\", secret \"NAME\" and config \"NAME\"")
-                    .formatted(placeholder));
+            throw ApiRefusal.invalid(ServiceCheckText.UNKNOWN_PLACEHOLDER.format(placeholder));
         });
     }
 

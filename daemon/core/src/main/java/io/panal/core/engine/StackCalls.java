@@ -6,7 +6,9 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.StackRecord;
 import io.panal.api.model.StackRecord.Outcome;
 import io.panal.api.model.StackRecord.StackRelease;
+import io.panal.api.reason.EnvironmentText;
 import io.panal.api.reason.RequestText;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.request.ApiRefusal;
 import io.panal.api.request.Query;
 import io.panal.api.text.Printable;
@@ -165,13 +167,11 @@ final class StackCalls {
                 : history.releases().stream()
                         .filter(release -> requested.equals(Integer.toString(release.number())))
                         .findFirst();
-        String missing = requested.isEmpty()
-                ? "earlier release that succeeded and that nobody has rolled back from"
-                : "release " + requested;
         return target.orElseThrow(() -> new ApiRefusal(
                 404,
-                "stack %1$s has no %2$s: `panal stack history %1$s` lists its releases"
-                        .formatted(history.stack(), missing)));
+                requested.isEmpty()
+                        ? ServiceCheckText.STACK_LACKS_EARLIER_RELEASE.format(history.stack())
+                        : EnvironmentText.STACK_LACKS_RELEASE.format(history.stack(), requested)));
     }
 
     /// Says for each release between the newest and `target` why a default rollback does not return to it.

@@ -9,6 +9,7 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskTemplate;
 import io.panal.api.reason.PlanText;
 import io.panal.api.reason.RightsText;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.setting.Setting;
 import io.panal.core.store.Footprints;
 import io.panal.core.store.TaskFileSizes;
@@ -63,8 +64,8 @@ public final class ExpansionBudget {
                         > previous.map(service -> storedTemplateBytes(service, view))
                                 .orElse(0L);
         return isExceeded
-                ? Optional.of("the swarm cannot take %s: use smaller templates, or fewer replicas"
-                        .formatted(describeTemplates(FileTemplate.SWARM_BYTES_MAX)))
+                ? Optional.of(ServiceCheckText.SWARM_TEMPLATES_TOO_LARGE.format(
+                        describeTemplates(FileTemplate.SWARM_BYTES_MAX)))
                 : Optional.empty();
     }
 

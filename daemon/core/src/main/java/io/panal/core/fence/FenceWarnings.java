@@ -7,6 +7,7 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.VolumeUse;
 import io.panal.api.reason.MemberText;
 import io.panal.api.reason.Reason;
+import io.panal.api.reason.VolumeCheckText;
 import io.panal.core.store.View;
 import io.panal.core.volume.PremadeVolumes;
 import io.panal.core.volume.SoleWrite;
@@ -44,8 +45,7 @@ public final class FenceWarnings {
                     .filter(write -> write.backingOn(NodeStorage.NONE).equals(Optional.of(NodeStorage.Backing.DEVICE)))
                     .findFirst()
                     .map(write ->
-                            "service %s stays on the node whose disk has volume %s: if all nodes reach the same disk, give the service the label %s=true"
-                                    .formatted(spec.name(), write.source(), Label.FENCE.key()));
+                            VolumeCheckText.STAYS_WITH_DISK.format(spec.name(), write.source(), Label.FENCE.key()));
         }
         List<String> costs = new ArrayList<>();
         boolean canMove = !Protection.isConstrainedToOneNode(spec.taskTemplate())
@@ -54,21 +54,19 @@ public final class FenceWarnings {
         if (canMove) {
             costs.add(
                     Protection.allowsLeases(view)
-                            ? "without a quorum of managers, its task stops after %d s"
-                                    .formatted(Fences.LEASE.toSeconds())
-                            : "with fewer than three managers, it waits for a lost node until you remove that");
+                            ? VolumeCheckText.FENCE_STOPS_TASK.format(Fences.LEASE.toSeconds())
+                            : VolumeCheckText.FENCE_AWAITS_LOST_NODE.format());
         }
         if (isStartFirst(spec)) {
-            costs.add("it is updated stop-first, not start-first");
+            costs.add(VolumeCheckText.FENCE_FORCES_STOP_FIRST.format());
         }
         String place = shared.get().source().isEmpty()
                 ? shared.get().mount().target()
                 : shared.get().source();
         return costs.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        "service %s is fenced, because it writes to the share %s: %s. The label %s=false allows two writers"
-                                .formatted(spec.name(), place, String.join("; ", costs), Label.FENCE.key()));
+                : Optional.of(VolumeCheckText.FENCED_FOR_SHARE.format(
+                        spec.name(), place, String.join("; ", costs), Label.FENCE.key()));
     }
 
     /// Returns the warning that split-brain protection stops a service's tasks when the managers lose quorum. Adds

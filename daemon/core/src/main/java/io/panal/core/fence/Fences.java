@@ -7,6 +7,7 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
+import io.panal.api.reason.VolumeCheckText;
 import io.panal.core.store.View;
 import io.panal.core.volume.SoleWrite;
 import java.time.Duration;
@@ -57,10 +58,7 @@ public final class Fences {
     /// SHUTDOWN rather than FAILED, so no restart attempt is consumed.
     public static TaskStatus leaseExpiredStatus(Instant now) {
         return TaskStatus.of(now, TaskState.SHUTDOWN, "shutdown")
-                .withError(
-                        TaskStatus.Reason.LEASE_ENDED,
-                        "ended by its fence: its node had no leader with a quorum for %d s"
-                                .formatted(LEASE.toSeconds()));
+                .withError(TaskStatus.Reason.LEASE_ENDED, VolumeCheckText.ENDED_BY_FENCE.format(LEASE.toSeconds()));
     }
 
     /// Returns whether a node can be trusted to kill a task when it loses the leader. A node of an unsupported

@@ -15,6 +15,7 @@ import io.panal.api.model.Service;
 import io.panal.api.model.SwarmBackupState;
 import io.panal.api.reason.CommonText;
 import io.panal.api.reason.Reason;
+import io.panal.api.reason.RouteCheckText;
 import io.panal.api.reason.RouteText;
 import io.panal.api.reason.SwarmText;
 import io.panal.api.request.Operation;
@@ -214,7 +215,7 @@ public final class Problems {
         Map<String, CertificateSource> sources = Routes.hosts(observation.view());
         for (RouteStatus route : RouteStatuses.all(observation.view())) {
             Service service = observation.view().serviceNamed(route.service()).orElseThrow();
-            String name = route.name().isEmpty() ? "no route" : route.name();
+            String name = route.name().isEmpty() ? RouteCheckText.NO_ROUTE.format() : route.name();
             var object = new Problem.Subject("route", service.id().value(), name);
             boolean isRenewable = !route.name().isEmpty() && !route.isUserSupplied();
             Reason remedy = RouteText.SEE_ROUTE_ERRORS

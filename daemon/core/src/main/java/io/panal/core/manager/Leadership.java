@@ -4,6 +4,7 @@ import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.Service;
 import io.panal.api.model.Stored;
+import io.panal.api.reason.LeaderText;
 import io.panal.api.reason.SwarmText;
 import io.panal.api.text.Printable;
 import io.panal.core.SteadyTime;
@@ -200,8 +201,7 @@ final class Leadership {
         int ahead = requests.countAhead(event);
         if (ahead >= limits.waitingRequests()) {
             effects.add(new ManagerEffect.Reply(
-                    event.request(),
-                    new Response.Unavailable("%d requests are already waiting: try again".formatted(ahead))));
+                    event.request(), new Response.Unavailable(LeaderText.REQUESTS_WAITING.format(ahead))));
             return;
         }
         requests.add(event, toTermTime(now));
@@ -379,7 +379,11 @@ final class Leadership {
                 reporters.forEach(dispatcher::rejectOversizedReports);
             }
             case Culprit.OfService _, Culprit.Nobody _ ->
-                abandon(refused, new Response.Unavailable("the leader can commit nothing: " + reason), now, effects);
+                abandon(
+                        refused,
+                        new Response.Unavailable(LeaderText.LEADER_CANNOT_COMMIT.format(reason)),
+                        now,
+                        effects);
         }
     }
 
@@ -545,7 +549,7 @@ final class Leadership {
     /// Records an exception that a request has caused, and responds to the request with an error.
     private void refuse(long request, Throwable failure, List<ManagerEffect> effects) {
         quarantine.recordFault("request=" + request, failure);
-        String reason = "the leader has failed on this request, and has changed nothing: its log says why";
+        String reason = LeaderText.LEADER_FAILED_ON_REQUEST.format();
         effects.add(new ManagerEffect.Reply(request, new Response.Refused(reason)));
     }
 

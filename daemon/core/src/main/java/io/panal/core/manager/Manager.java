@@ -2,6 +2,7 @@ package io.panal.core.manager;
 
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
+import io.panal.api.reason.LeaderText;
 import io.panal.core.Actor;
 import io.panal.core.manager.ManagerEvent.Abandoned;
 import io.panal.core.manager.ManagerEvent.Asked;
@@ -140,7 +141,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
                 .filter(term -> term.dispatcher().onHeartbeat(node, session, term.toTermTime(now)))
                 .isPresent();
         if (!isKnown) {
-            effects.add(new ManagerEffect.EndSession(node, session, "this manager does not know the session"));
+            effects.add(new ManagerEffect.EndSession(node, session, LeaderText.SESSION_UNKNOWN_TO_MANAGER.format()));
         }
     }
 

@@ -10,7 +10,9 @@ import io.panal.api.model.Service;
 import io.panal.api.model.Stored;
 import io.panal.api.model.Task;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.LeaderText;
 import io.panal.api.text.Printable;
+import io.panal.api.text.Sizes;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
@@ -153,23 +155,26 @@ final class OversizedBatch {
 
     /// Describes the batch by its largest object: `a change of service web takes 4MiB, and an entry …`.
     String describe() {
-        String subject = largest.flatMap(sized -> findObject(sized.change()))
-                .map(object -> " of " + Printable.line(nameOf(object), 200))
-                .orElse("");
-        return "a change%s %s".formatted(subject, LogEntries.describeExcess(bytes, view));
+        String size = Sizes.binary(bytes);
+        String limit = LogEntries.describeLimit(view);
+        return largest.flatMap(sized -> findObject(sized.change()))
+                .map(object ->
+                        LeaderText.CHANGE_OF_OBJECT_TAKES.format(Printable.line(nameOf(object), 200), size, limit))
+                .orElseGet(() -> LeaderText.CHANGE_TAKES.format(size, limit));
     }
 
     private static String nameOf(Stored<?> object) {
         return switch (object) {
             case Service service
             when service.spec().ports().size() > 1 ->
-                "service %s with %d published ports"
-                        .formatted(service.spec().name(), service.spec().ports().size());
+                LeaderText.SERVICE_WITH_PORTS.format(
+                        service.spec().name(), service.spec().ports().size());
             case Service service -> "service " + service.spec().name();
-            case Revision revision when revision.isStackHistory() -> "the history of stack " + revision.historyStack();
+            case Revision revision
+            when revision.isStackHistory() -> LeaderText.HISTORY_OF_STACK.format(revision.historyStack());
             case Revision revision -> "service " + revision.serviceId();
             case Volume volume -> "volume " + volume.name();
-            case Node node -> "node " + node.hostname();
+            case Node node -> LeaderText.THE_NODE.format(node.hostname());
             case Network network -> "network " + network.spec().name();
             case Secret secret -> "secret " + secret.spec().name();
             case Config config -> "config " + config.spec().name();

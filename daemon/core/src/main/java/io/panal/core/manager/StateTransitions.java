@@ -6,6 +6,7 @@ import io.panal.api.model.Node;
 import io.panal.api.model.Problem;
 import io.panal.api.model.Scaling;
 import io.panal.api.model.Service;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.core.decision.AddressReason;
 import io.panal.core.decision.Decision;
 import io.panal.core.decision.DecisionSummary;
@@ -71,7 +72,7 @@ final class StateTransitions {
                 .filter(step -> step.at().equals(now) && step.count() == to)
                 .map(Scaling.Step::reason)
                 .findFirst()
-                .orElse(service.isRolledBack() ? "it is rolled back" : Decision.USER_REQUEST);
+                .orElse(service.isRolledBack() ? ServiceCheckText.SCALED_BY_ROLLBACK.format() : Decision.USER_REQUEST);
         return Optional.of(new Decision.Scale(service, from, to, reason));
     }
 

@@ -6,7 +6,7 @@ import io.panal.api.model.Route;
 import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.TraefikMiddleware;
-import io.panal.api.request.WarningMarks;
+import io.panal.api.reason.RouteCheckText;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +32,7 @@ public final class GuardChanges {
                 .toList();
         return lacking.isEmpty()
                 ? Optional.empty()
-                : Optional.of(WarningMarks.GUARDS_NOT_APPLIED + String.join(", ", lacking)
-                        + " now: a node that still runs keeps the previous ones, so repair it or keep clients from it");
+                : Optional.of(RouteCheckText.GUARDS_DO_NOT_REACH.format(String.join(", ", lacking)));
     }
 
     /// The access restrictions that a service spec defines, for comparison across an update.

@@ -17,6 +17,7 @@ import io.panal.api.model.StackSetting;
 import io.panal.api.model.TraefikFiles;
 import io.panal.api.reason.ConflictText;
 import io.panal.api.reason.RequestText;
+import io.panal.api.reason.TraefikText;
 import io.panal.api.route.CertificateSource;
 import io.panal.api.route.RouteResolver;
 import io.panal.api.route.TraefikEntryPoints;
@@ -72,8 +73,7 @@ public final class Routes {
             return claim;
         }
         if (traefikFiles(view.httpsSettings(), view).isEmpty()) {
-            return claim.withRejection(
-                    "the secret with Traefik's files is lost: run `panal route settings --traefik-file`");
+            return claim.withRejection(TraefikText.TRAEFIK_FILES_LOST.format());
         }
         boolean mayBeUnreserved =
                 isTargetOfFiles(spec, view) || claim.routes().stream().anyMatch(Routes::wasUnsupported);

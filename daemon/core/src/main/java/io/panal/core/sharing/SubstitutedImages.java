@@ -4,7 +4,7 @@ import io.panal.api.codec.Codec;
 import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
-import io.panal.api.request.WarningMarks;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.text.ImageNames;
 import io.panal.core.store.View;
 import java.util.Collection;
@@ -59,11 +59,11 @@ public final class SubstitutedImages {
 
     /// Returns the warning for a deployment that [#keepInDeployment] has changed.
     public static String warning(ServiceSpec kept) {
-        return "%1$s%2$s: the official one may refuse its data. After a backup, run `panal service update --image %3$s %1$s`"
-                .formatted(
-                        kept.name(),
-                        WarningMarks.SUBSTITUTE_KEPT,
-                        tagOf(kept.taskTemplate().image()));
+        return ServiceCheckText.KEEPS_SUBSTITUTE
+                .with(kept.name())
+                .because(ServiceCheckText.OFFICIAL_IMAGE_MAY_REFUSE.with(
+                        tagOf(kept.taskTemplate().image()), kept.name()))
+                .sentence();
     }
 
     private static String tagOf(String image) {

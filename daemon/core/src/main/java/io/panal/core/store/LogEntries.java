@@ -3,6 +3,7 @@ package io.panal.core.store;
 import io.panal.api.codec.Codec;
 import io.panal.api.codec.Feature;
 import io.panal.api.codec.Since;
+import io.panal.api.reason.LeaderText;
 import io.panal.api.text.Sizes;
 import io.panal.core.decision.DecisionEntry;
 import java.nio.ByteBuffer;
@@ -70,13 +71,12 @@ public final class LogEntries {
         return Codec.BINARY.write(value).length;
     }
 
-    /// Describes the size of changes that do not fit, and the limit: `takes 4MiB, and the log accepts …`.
-    public static String describeExcess(long bytes, View view) {
-        String limit =
-                "takes %s, and an entry of the log holds %s".formatted(Sizes.binary(bytes), Sizes.binary(BYTES_MAX));
+    /// Describes how much an entry holds, for the refusal of changes that do not fit.
+    public static String describeLimit(View view) {
+        String limit = Sizes.binary(BYTES_MAX);
         return canCompress(view)
-                ? limit + ", or up to %s that can be compressed".formatted(Sizes.binary(UNCOMPRESSED_BYTES_MAX))
-                : limit + " until all nodes run Panal " + Feature.COMPRESSED_ENTRIES.release();
+                ? LeaderText.ENTRY_HOLDS_COMPRESSED.format(limit, Sizes.binary(UNCOMPRESSED_BYTES_MAX))
+                : LeaderText.ENTRY_HOLDS_UNTIL_UPGRADE.format(limit, Feature.COMPRESSED_ENTRIES.release());
     }
 
     private static boolean canCompress(View view) {

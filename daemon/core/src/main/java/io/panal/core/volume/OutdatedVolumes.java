@@ -5,6 +5,7 @@ import io.panal.api.model.Node;
 import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.VolumeCommandText;
 import io.panal.core.store.View;
 import java.time.Instant;
 import java.util.List;
@@ -19,7 +20,7 @@ public final class OutdatedVolumes {
     public static Volume mark(Volume volume, Instant now) {
         Volume still = volume.transfer().isEmpty()
                 ? volume
-                : volume.withTransferEnded("the swarm's state was recovered: try again", now);
+                : volume.withTransferEnded(VolumeCommandText.STATE_WAS_RECOVERED.format(), now);
         Volume.Backups backups = volume.backups()
                 .current()
                 .map(run -> volume.backups().withRunEnded(Volume.Outcome.ofCancellation(run.id(), now, "")))

@@ -7,6 +7,7 @@ import io.panal.api.model.Settings;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeUse;
 import io.panal.api.reason.PreflightText;
+import io.panal.api.reason.VolumeCheckText;
 import io.panal.api.setting.LabelPlace;
 import io.panal.core.store.View;
 import java.util.List;
@@ -60,7 +61,7 @@ public final class UncarriedVolumes {
 
     /// Returns the error message with which a node rejects a container whose volume is still in the local Docker.
     public static String localRefusal(String name) {
-        return formatRefusal(name, "this server", name);
+        return formatRefusal(name, VolumeCheckText.THIS_SERVER.format(), name);
     }
 
     /// Formats the error that a volume's data is still in Docker, with the `panal volume carry` command that

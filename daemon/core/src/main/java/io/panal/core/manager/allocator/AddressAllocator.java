@@ -5,6 +5,7 @@ import io.panal.api.address.Subnet;
 import io.panal.api.model.Id;
 import io.panal.api.model.Network;
 import io.panal.api.model.SlotAddress;
+import io.panal.api.reason.NetworkText;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.AddressLeases;
 import java.util.ArrayList;
@@ -217,16 +218,12 @@ final class AddressAllocator {
     String describeUsage(Id<Network> network) {
         List<AddressRange> ranges = addressSpaceOf(network).ranges();
         long idle = idleReservations.computeIfAbsent(network, _ -> SlotAddresses.countIdle(network, turn.view()));
-        String remedy = idle == 0
-                ? ""
-                : ", %d of them by stopped slots with pinned volumes: remove their services or volumes, or use a larger subnet"
-                        .formatted(idle);
-        return "%d of %d are in use%s"
-                .formatted(
-                        ranges.stream()
-                                .mapToLong(range -> range.countAllocated(leases()))
-                                .sum(),
-                        ranges.stream().mapToLong(AddressRange::capacity).sum(),
-                        remedy);
+        long used = ranges.stream()
+                .mapToLong(range -> range.countAllocated(leases()))
+                .sum();
+        long capacity = ranges.stream().mapToLong(AddressRange::capacity).sum();
+        return idle == 0
+                ? NetworkText.ADDRESSES_IN_USE.format(used, capacity)
+                : NetworkText.ADDRESSES_HELD_BY_SLOTS.format(used, capacity, idle);
     }
 }

@@ -8,6 +8,7 @@ import io.panal.api.model.PortConfig.PublishMode;
 import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.SpecLimits;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.core.store.View;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -106,9 +107,7 @@ public final class PublishedPorts {
                     .filter(port -> isDynamic(port) && port.protocol() == protocol)
                     .count();
             if (dynamic > dynamicMax) {
-                return Optional.of(
-                        "it leaves the numbers of %d ports to the swarm, which has %d to choose from: name the published range too"
-                                .formatted(dynamic, dynamicMax));
+                return Optional.of(ServiceCheckText.TOO_MANY_DYNAMIC_PORTS.format(dynamic, dynamicMax));
             }
         }
         // A service above the limit whose ports were never allocated takes no room on the nodes.
@@ -120,9 +119,8 @@ public final class PublishedPorts {
                 .sum();
         return others + ports.size() <= SpecLimits.INGRESS_PORTS_MAX
                 ? Optional.empty()
-                : Optional.of(
-                        "its %d ports and the %d of other services are more than the limit of %d for the routing mesh: publish smaller ranges, or use `mode: host`"
-                                .formatted(ports.size(), others, SpecLimits.INGRESS_PORTS_MAX));
+                : Optional.of(ServiceCheckText.TOO_MANY_MESH_PORTS.format(
+                        ports.size(), others, SpecLimits.INGRESS_PORTS_MAX));
     }
 
     private static long countAllocated(Service service) {

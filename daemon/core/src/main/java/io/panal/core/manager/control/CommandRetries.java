@@ -3,6 +3,7 @@ package io.panal.core.manager.control;
 import io.panal.api.model.Id;
 import io.panal.api.model.Network;
 import io.panal.api.model.Stored;
+import io.panal.api.reason.LeaderText;
 import io.panal.core.store.Kind;
 import io.panal.core.store.Table;
 import io.panal.core.store.View;
@@ -16,8 +17,8 @@ import java.util.function.Predicate;
 public final class CommandRetries {
     /// The response to a retried command if the state does not show whether the first attempt succeeded. Passing
     /// on the retry's rejection would wrongly suggest that nothing has changed.
-    public static final Response OUTCOME_UNKNOWN = new Response.Unavailable(
-            "the swarm's leader changed during this request, so it may or may not have been carried out: inspect the object before you repeat it");
+    public static final Response OUTCOME_UNKNOWN =
+            new Response.Unavailable(LeaderText.LEADER_CHANGED_DURING_REQUEST.format());
 
     private CommandRetries() {}
 
@@ -91,7 +92,7 @@ public final class CommandRetries {
             default -> false;
         };
         return isRemoved
-                ? Optional.of(Responses.alreadyExists("it was created before, and then removed"))
+                ? Optional.of(Responses.alreadyExists(LeaderText.CREATED_AND_REMOVED.format()))
                 : Optional.empty();
     }
 

@@ -10,6 +10,7 @@ import io.panal.api.model.User;
 import io.panal.api.model.UserCredentials;
 import io.panal.api.model.UserCredentials.Challenge;
 import io.panal.api.reason.AccessText;
+import io.panal.api.reason.LeaderText;
 import io.panal.core.manager.control.CredentialChange.Proof;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.Kind;
@@ -241,8 +242,8 @@ public final class CredentialControl {
         }
         return valid.ofType(type).size() < PER_TYPE_MAX
                 ? Optional.empty()
-                : Optional.of("user %s has %d %s, which is the limit: remove one first"
-                        .formatted(user.name(), PER_TYPE_MAX, type == Passkey.class ? "passkeys" : "keys"));
+                : Optional.of((type == Passkey.class ? LeaderText.TOO_MANY_PASSKEYS : LeaderText.TOO_MANY_USER_KEYS)
+                        .format(user.name(), PER_TYPE_MAX));
     }
 
     private static String describeProviderOnly(User user) {

@@ -7,6 +7,7 @@ import io.panal.api.model.Id;
 import io.panal.api.model.Secret;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.reason.ConflictText;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.text.Printable;
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.turn.Turn;
@@ -115,13 +116,9 @@ final class DashboardControl {
         if (view.secretNamed(dashboard.certificate())
                 .filter(secret -> usesSecret(spec, secret, view))
                 .isPresent()) {
-            return Optional.of("secret %s has the dashboard's key, which only managers may hold: use another secret"
-                    .formatted(dashboard.certificate()));
+            return Optional.of(ServiceCheckText.SECRET_HAS_DASHBOARD_KEY.format(dashboard.certificate()));
         }
-        return RouteControl.findPublishedProxyPort(spec)
-                .map(
-                        "port '%d' is already in use by the dashboard: publish another port, or run `panal dashboard stop`"
-                                ::formatted);
+        return RouteControl.findPublishedProxyPort(spec).map(ServiceCheckText.PORT_OF_DASHBOARD::format);
     }
 
     /// Returns whether a service mounts a secret, or takes its routes' certificate from it.

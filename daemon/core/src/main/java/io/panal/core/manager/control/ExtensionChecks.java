@@ -14,6 +14,7 @@ import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.ServiceSpec.Mode;
 import io.panal.api.model.TaskExtensions;
 import io.panal.api.reason.ControlText;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.core.store.View;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -53,7 +54,7 @@ final class ExtensionChecks {
                 .filter(stored -> OneOff.isOneOff(stored.spec().labels()) != isOneOff)
                 .isPresent();
         if ((isOneOff && !isSingleRun) || changesKind) {
-            return Optional.of("the label %s is for the jobs of `panal run`".formatted(Label.ONE_OFF));
+            return Optional.of(ServiceCheckText.LABEL_ONLY_FOR_RUN.format(Label.ONE_OFF));
         }
         return findDependencyCycle(spec.name(), extensions, view)
                 .or(() -> extensions.taskExtensions().flatMap(ExtensionChecks::checkSerializable))
@@ -79,8 +80,7 @@ final class ExtensionChecks {
         while (!open.isEmpty()) {
             String next = open.remove();
             if (next.equals(name)) {
-                return Optional.of(
-                        "services that wait for each other never start: " + describeCycle(name, reachedFrom));
+                return Optional.of(ServiceCheckText.SERVICES_NEVER_START.format(describeCycle(name, reachedFrom)));
             }
             for (String other : view.serviceNamed(next)
                     .map(Service::spec)
@@ -106,7 +106,7 @@ final class ExtensionChecks {
             at = reachedFrom.getOrDefault(at, name);
         }
         path.addFirst(name);
-        return String.join(" depends on ", path);
+        return String.join(ServiceCheckText.DEPENDS_ON.format("", ""), path);
     }
 
     /// Returns an error message if a task's hooks or host options do not survive a serialization round trip.
@@ -118,7 +118,7 @@ final class ExtensionChecks {
                         .read(Codec.BINARY.write(requested), TaskExtensions.class)
                         .equals(requested)
                 ? Optional.empty()
-                : Optional.of("a hook or host option contains null, or text that is not valid Unicode");
+                : Optional.of(ServiceCheckText.EXTENSION_NOT_TEXT.format());
     }
 
     /// Returns an error message if a lifecycle hook lacks a command, or misuses an option that only `pre_start`
@@ -128,15 +128,12 @@ final class ExtensionChecks {
                 .flatMap(List::stream)
                 .anyMatch(hook -> hook.command().isEmpty() && hook.image().isEmpty());
         if (isEmpty) {
-            return Optional.of("a hook has no command");
+            return Optional.of(ServiceCheckText.HOOK_WITHOUT_COMMAND.format());
         }
         boolean isInside = Stream.of(hooks.postStart(), hooks.preStop())
                 .flatMap(List::stream)
                 .anyMatch(ExtensionChecks::hasOwnContainer);
-        return isInside
-                ? Optional.of("only pre_start has image and per_replica: post_start and pre_stop run in the service's"
-                        + " containers")
-                : Optional.empty();
+        return isInside ? Optional.of(ServiceCheckText.ONLY_PRE_START_HAS_IMAGE.format()) : Optional.empty();
     }
 
     /// Returns whether a hook sets `image` or `per_replica`, which apply only to hooks in a separate container.
@@ -147,16 +144,14 @@ final class ExtensionChecks {
     /// Returns an error message for a network, PID or IPC mode that services cannot use, or a negative `ShmSize`.
     private static Optional<String> validateHostOptions(ServiceHostOptions host) {
         if (!host.networkMode().isEmpty()) {
-            return Optional.of("NetworkMode \"%s\" is not available for services: use a network, such as \"host\""
-                    .formatted(host.networkMode()));
+            return Optional.of(ServiceCheckText.NETWORK_MODE_UNAVAILABLE.format(host.networkMode()));
         }
         if (!PID_MODES.contains(host.pidMode())) {
-            return Optional.of("PidMode \"%s\" is not available for services: use host".formatted(host.pidMode()));
+            return Optional.of(ServiceCheckText.PID_MODE_UNAVAILABLE.format(host.pidMode()));
         }
         if (!IPC_MODES.contains(host.ipcMode())) {
-            return Optional.of("IpcMode \"%s\" is not available for services: use host, none, private or shareable"
-                    .formatted(host.ipcMode()));
+            return Optional.of(ServiceCheckText.IPC_MODE_UNAVAILABLE.format(host.ipcMode()));
         }
-        return host.shmSize() < 0 ? Optional.of("ShmSize cannot be negative") : Optional.empty();
+        return host.shmSize() < 0 ? Optional.of(ServiceCheckText.NEGATIVE_SHM_SIZE.format()) : Optional.empty();
     }
 }

@@ -7,6 +7,7 @@ import io.panal.api.model.Secret;
 import io.panal.api.model.Service;
 import io.panal.api.model.Stored;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.Kind;
 import io.panal.core.store.PrunedFile;
@@ -139,8 +140,7 @@ final class FileControl {
         if (opensBackups) {
             return findUse("secret", name.orElseThrow(), command.id(), turn.view())
                     .orElseGet(() -> new Response.Conflict(
-                            "secret %1$s stays, because it has the password of backups: if you have its file, or need them no longer, run `panal secret rm --force %1$s`"
-                                    .formatted(name.orElseThrow())));
+                            ServiceCheckText.SECRET_HAS_BACKUP_PASSWORD.format(name.orElseThrow())));
         }
         return deleteCopies(
                 file.flatMap(PrunedFile::of), remove("secret", name, command.id(), Kind.SECRET, turn), turn);
@@ -196,18 +196,16 @@ final class FileControl {
                             users.stream().collect(Collectors.joining(", ")))));
         }
         if (kind.equals("secret") && view.httpsSettings().secrets().contains(name)) {
-            return Optional.of(Responses.invalid("secret '%s' is in use by `panal route settings`".formatted(name)));
+            return Optional.of(Responses.invalid(ServiceCheckText.SECRET_OF_ROUTE_SETTINGS.format(name)));
         }
         if (kind.equals("secret")
                 && view.movingAddresses().stream()
                         .anyMatch(address -> address.hook().equals(name))) {
-            return Optional.of(
-                    Responses.invalid("secret '%s' is in use as the hook of a moving address".formatted(name)));
+            return Optional.of(Responses.invalid(ServiceCheckText.SECRET_OF_ADDRESS_HOOK.format(name)));
         }
         if (kind.equals("secret")
                 && view.dashboard().map(Dashboard::certificate).equals(Optional.of(name))) {
-            return Optional.of(
-                    Responses.invalid("secret '%s' is in use as the dashboard's certificate".formatted(name)));
+            return Optional.of(Responses.invalid(ServiceCheckText.SECRET_OF_DASHBOARD.format(name)));
         }
         return Optional.empty();
     }

@@ -9,6 +9,8 @@ import io.panal.api.model.LabelErrors;
 import io.panal.api.model.Service;
 import io.panal.api.model.Stored;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.ReasonKind;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.setting.LabelError;
 import io.panal.core.access.Stacks;
 import io.panal.core.store.View;
@@ -127,11 +129,10 @@ final class LabelChecks {
                     boolean mayPass = isSameFile
                             ? mayBeUpdatedLater(other, next)
                             : previous.equals(mergeVolumeLabels(uses)) || previous.equals(mergeVolumeLabels(others));
-                    String advice = mayPass
-                            ? "%s, until service %s gets the same labels"
-                            : "%s, because service %s has labels for the same volume: give both the same, or keep them on one";
+                    ReasonKind advice =
+                            mayPass ? ServiceCheckText.LABELS_DIFFER_UNTIL : ServiceCheckText.LABELS_DIFFER_BECAUSE;
                     return new Conflict(
-                            advice.formatted(error.message(), other.spec().name()), !mayPass);
+                            advice.format(error.message(), other.spec().name()), !mayPass);
                 });
     }
 

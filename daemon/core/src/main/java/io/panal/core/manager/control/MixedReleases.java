@@ -3,6 +3,7 @@ package io.panal.core.manager.control;
 import io.panal.api.codec.Release;
 import io.panal.api.model.Node;
 import io.panal.api.model.ServiceSpec;
+import io.panal.api.reason.LeaderText;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Optional;
@@ -21,9 +22,8 @@ public final class MixedReleases {
     public static Optional<Response> checkSupported(Object command, View view) {
         List<Object> values = List.of(command, findServiceSpec(command).map(ServiceSpec::extensions));
         return view.findNodeTooOldFor(values)
-                .map(old ->
-                        new Response.Unsupported("this needs Panal %s on all nodes, and %s runs %s: upgrade it first"
-                                .formatted(Release.neededBy(values).orElseThrow(), name(old), old.release())));
+                .map(old -> new Response.Unsupported(LeaderText.NEEDS_NEWER_NODES.format(
+                        Release.neededBy(values).orElseThrow(), name(old), old.release())));
     }
 
     /// Returns the service spec of a create or update command; empty for any other value. The spec's labels need a

@@ -5,6 +5,7 @@ import io.panal.api.address.Subnet;
 import io.panal.api.model.Id;
 import io.panal.api.model.Network;
 import io.panal.api.model.Network.NetworkSpec;
+import io.panal.api.reason.NetworkText;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.allocator.SubnetPools;
 import io.panal.core.store.View;
@@ -73,15 +74,14 @@ final class NetworkChecks {
             return Optional.of(new Response.Missing("plugin \"%s\" not found".formatted(ipam)));
         }
         if (NetworkSpec.PREDEFINED_DRIVERS.contains(spec.driver())) {
-            return Optional.of(Responses.unimplementedError(
-                    "networks of the swarm are overlays: leave out --scope to create a %s network of this host"
-                            .formatted(spec.driver())));
+            return Optional.of(
+                    Responses.unimplementedError(NetworkText.SWARM_NETWORKS_ARE_OVERLAYS.format(spec.driver())));
         }
         if (NetworkSpec.UNDERLAY_DRIVERS.contains(spec.driver())) {
             return validateNodeLocal(spec);
         }
         if (!spec.configFrom().map(Network.Model::network).orElse("").isEmpty()) {
-            return invalid("--config-from is not supported for overlays: set the options on the network itself");
+            return invalid(NetworkText.OVERLAY_WITH_CONFIG_FROM.format());
         }
         return spec.driver().isEmpty() || spec.driver().equals("overlay")
                 ? Optional.empty()
@@ -94,9 +94,7 @@ final class NetworkChecks {
     /// Each node needs separate settings, because nodes have different interfaces and may have different subnets.
     private static Optional<Response> validateNodeLocal(NetworkSpec spec) {
         if (spec.configFrom().map(Network.Model::network).orElse("").isEmpty()) {
-            return invalid(
-                    "each node creates a %s network of the swarm from its own settings: store them on each node with docker network create --config-only, and name them with --config-from"
-                            .formatted(spec.driver()));
+            return invalid(NetworkText.NETWORK_NEEDS_NODE_SETTINGS.format(spec.driver()));
         }
         boolean hasOwnSettings = !spec.options().isEmpty()
                 || spec.enableIpv6()
@@ -156,9 +154,7 @@ final class NetworkChecks {
         int largest = encrypted ? ENCRYPTED_MTU_MAX : MTU_MAX;
         boolean fits =
                 text.matches("[0-9]{1,5}") && Integer.parseInt(text) >= smallest && Integer.parseInt(text) <= largest;
-        return fits
-                ? Optional.empty()
-                : invalid("invalid MTU value: %s: it must be from %d to %d".formatted(text, smallest, largest));
+        return fits ? Optional.empty() : invalid(NetworkText.INVALID_MTU.format(text, smallest, largest));
     }
 
     /// Returns an error response if a requested VXLAN ID is out of range or already in use.
@@ -166,14 +162,12 @@ final class NetworkChecks {
         boolean fits =
                 text.matches("[0-9]{1,8}") && Integer.parseInt(text) >= 1 && Integer.parseInt(text) <= VXLAN_ID_MAX;
         if (!fits) {
-            return invalid("invalid vxlan id value \"%s\": use one number from 1 to %d".formatted(text, VXLAN_ID_MAX));
+            return invalid(NetworkText.INVALID_VXLAN_ID.format(text, VXLAN_ID_MAX));
         }
         return Optional.ofNullable(SubnetPools.vxlanIds(view).get(Integer.parseInt(text)))
-                .map(other -> new Response.Conflict("vxlan id %s is in use by network %s%s"
-                        .formatted(
-                                text,
-                                other.spec().name(),
-                                other.departing() ? ", which was removed but still has tasks that are stopping" : "")));
+                .map(other -> new Response.Conflict(
+                        (other.departing() ? NetworkText.VXLAN_ID_STILL_IN_USE : NetworkText.VXLAN_ID_IN_USE)
+                                .format(text, other.spec().name())));
     }
 
     /// Validates the requested subnets. Each subnet must have an allocatable size, must not overlap another
@@ -238,7 +232,7 @@ final class NetworkChecks {
         if (ipv6Subnet.isPresent()) {
             return isIpv6Enabled
                     ? validateIpv6Subnet(config, ipv6Subnet.get())
-                    : invalid("ipam configuration: subnet %s is an IPv6 subnet: add --ipv6".formatted(text));
+                    : invalid(NetworkText.SUBNET_NEEDS_IPV6.format(text));
         }
         return invalid("ipam configuration: invalid subnet %s".formatted(text));
     }
@@ -248,14 +242,13 @@ final class NetworkChecks {
     private static Optional<Response> validateIpv4Subnet(Network.Subnet config, Subnet subnet) {
         String text = config.subnet();
         if (subnet.bits() < PREFIX_LENGTH_MIN || subnet.bits() > PREFIX_LENGTH_MAX) {
-            return invalid("ipam configuration: subnet %s is not between /%d and /%d"
-                    .formatted(text, PREFIX_LENGTH_MIN, PREFIX_LENGTH_MAX));
+            return invalid(NetworkText.SUBNET_SIZE_OUT_OF_RANGE.format(text, PREFIX_LENGTH_MIN, PREFIX_LENGTH_MAX));
         }
         if (!subnet.toString().equals(text)) {
-            return invalid("ipam configuration: invalid subnet %s: it should be %s".formatted(text, subnet));
+            return invalid(NetworkText.SUBNET_HAS_HOST_BITS.format(text, subnet));
         }
         if (!subnet.isUnicast()) {
-            return invalid("ipam configuration: subnet %s: hosts cannot have addresses in it".formatted(text));
+            return invalid(NetworkText.SUBNET_NOT_FOR_HOSTS.format(text));
         }
         Optional<Subnet> range = Subnet.parse(config.ipRange());
         if (!config.ipRange().isEmpty()) {
@@ -289,8 +282,7 @@ final class NetworkChecks {
         }
         return subnet.isHost(address.get())
                 ? Optional.empty()
-                : invalid(
-                        "ipam configuration: gateway %s is the first or last address of %s".formatted(gateway, subnet));
+                : invalid(NetworkText.GATEWAY_AT_END_OF_SUBNET.format(gateway, subnet));
     }
 
     /// Returns an error response if an `--aux-address` is outside the subnet, or equals the gateway.
@@ -305,8 +297,8 @@ final class NetworkChecks {
                         .formatted(auxiliary.getKey(), auxiliary.getValue(), subnet));
             }
             if (auxiliary.getValue().equals(config.gateway())) {
-                return invalid("auxiliary address: (%s:%s) is the gateway"
-                        .formatted(auxiliary.getKey(), auxiliary.getValue()));
+                return invalid(
+                        NetworkText.AUXILIARY_ADDRESS_IS_GATEWAY.format(auxiliary.getKey(), auxiliary.getValue()));
             }
         }
         return Optional.empty();
@@ -322,30 +314,28 @@ final class NetworkChecks {
                 .count();
         return pool.size() - auxiliaryCount > 0
                 ? Optional.empty()
-                : invalid("ipam configuration: %s has no address left for containers".formatted(pool));
+                : invalid(NetworkText.POOL_WITHOUT_ADDRESSES.format(pool));
     }
 
     /// Returns an error response for an IPv6 subnet with an invalid prefix, any IP range, or a gateway or
     /// auxiliary address outside the subnet.
     private static Optional<Response> validateIpv6Subnet(Network.Subnet config, Ipv6Subnet subnet) {
         if (subnet.bits() < PREFIX_LENGTH_MIN || subnet.bits() > Ipv6Subnet.PREFIX_LENGTH_MAX) {
-            return invalid("ipam configuration: subnet %s is not between /%d and /%d"
-                    .formatted(config.subnet(), PREFIX_LENGTH_MIN, Ipv6Subnet.PREFIX_LENGTH_MAX));
+            return invalid(NetworkText.SUBNET_SIZE_OUT_OF_RANGE.format(
+                    config.subnet(), PREFIX_LENGTH_MIN, Ipv6Subnet.PREFIX_LENGTH_MAX));
         }
         if (!Ipv6Subnet.isNetwork(config.subnet())) {
-            return invalid("ipam configuration: invalid subnet %s: it should be %s".formatted(config.subnet(), subnet));
+            return invalid(NetworkText.SUBNET_HAS_HOST_BITS.format(config.subnet(), subnet));
         }
         if (!config.ipRange().isEmpty()) {
-            return invalid(
-                    "ipam configuration: range %s: IPv6 addresses end with the IPv4 address, so set a range for IPv4 instead"
-                            .formatted(config.ipRange()));
+            return invalid(NetworkText.IPV6_RANGE_UNSUPPORTED.format(config.ipRange()));
         }
         List<String> within = new ArrayList<>(config.auxiliaryAddresses().values());
         within.add(config.gateway());
         for (String text : within) {
             Optional<Ipv6Subnet> address = text.contains("/") ? Optional.empty() : Ipv6Subnet.parse(text);
             if (!text.isEmpty() && address.filter(subnet::contains).isEmpty()) {
-                return invalid("ipam configuration: subnet %s does not contain %s".formatted(config.subnet(), text));
+                return invalid(NetworkText.SUBNET_LACKS_ADDRESS.format(config.subnet(), text));
             }
         }
         return Optional.empty();

@@ -6,6 +6,8 @@ import io.panal.api.model.Node.Role;
 import io.panal.api.model.Task;
 import io.panal.api.model.Volume;
 import io.panal.api.model.Voters;
+import io.panal.api.reason.DataText;
+import io.panal.api.reason.LeaderText;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
@@ -58,7 +60,7 @@ final class NodeControl {
             return Responses.notFound("node", command.id());
         }
         if (!node.get().isManager()) {
-            return Responses.failedPrecondition("node %s is a worker: promote it first".formatted(command.id()));
+            return Responses.failedPrecondition(LeaderText.NODE_MUST_BE_PROMOTED.format(command.id()));
         }
         turn.put(node.get().withManagerAddress(command.managerAddress()));
         return Responses.success(command.id());
@@ -73,7 +75,7 @@ final class NodeControl {
         }
         GuestControl.detachAll(command.id(), turn);
         turn.put(node.get()
-                .withState(Node.State.DOWN, Node.Reason.SHUTTING_DOWN, "the node's host was shut down")
+                .withState(Node.State.DOWN, Node.Reason.SHUTTING_DOWN, LeaderText.HOST_WAS_SHUT_DOWN.format())
                 .withStopAnnouncedAt(Optional.of(turn.now())));
         return Responses.success(command.id());
     }
@@ -100,7 +102,7 @@ final class NodeControl {
         boolean stepsDown = node.get().isManager()
                 && validateDemotion(node.get(), turn.view(), members).isEmpty();
         Node leaving = stepsDown ? node.get().withRole(Role.WORKER) : node.get();
-        turn.put(leaving.withState(Node.State.DOWN, Node.Reason.LEFT, "the node left the swarm"));
+        turn.put(leaving.withState(Node.State.DOWN, Node.Reason.LEFT, LeaderText.NODE_LEFT_SWARM.format()));
         return Responses.success(command.id());
     }
 
@@ -156,22 +158,18 @@ final class NodeControl {
                 .sorted()
                 .toList();
         if (!command.force() && !volumes.isEmpty()) {
-            Optional<String> dependent = volumes.stream()
+            String data = (volumes.size() == 1 ? DataText.THE_VOLUME : LeaderText.THE_VOLUMES)
+                    .format(String.join(", ", volumes));
+            return Responses.failedPrecondition(volumes.stream()
                     .flatMap(name -> turn
                             .view()
                             .volumeNamed(name)
                             .flatMap(volume -> BackupDependency.of(volume, turn.view()))
-                            .map(dependency -> "; the backup of %s %s".formatted(name, dependency.description()))
+                            .map(dependency -> LeaderText.NODE_HAS_DATA_AND_BACKUP.format(
+                                    node.hostname(), data, name, dependency.description()))
                             .stream())
-                    .findFirst();
-            return Responses.failedPrecondition(
-                    "node %s has the data of %s %s: move it with `panal volume move`, %sor use --force to lose it%s"
-                            .formatted(
-                                    node.hostname(),
-                                    volumes.size() == 1 ? "volume" : "volumes",
-                                    String.join(", ", volumes),
-                                    dependent.isEmpty() ? "restore it elsewhere with `panal volume restore`, " : "",
-                                    dependent.orElse("")));
+                    .findFirst()
+                    .orElseGet(() -> LeaderText.NODE_HAS_DATA.format(node.hostname(), data)));
         }
         if (!command.force() && node.status().state() == Node.State.READY) {
             return Responses.failedPrecondition("node %s is not down and can't be removed".formatted(node.id()));

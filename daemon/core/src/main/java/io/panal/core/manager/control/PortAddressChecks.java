@@ -3,6 +3,7 @@ package io.panal.core.manager.control;
 import io.panal.api.model.PortConfig;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.reason.ControlText;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.core.store.View;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,10 +34,8 @@ final class PortAddressChecks {
                 .filter(port -> openedNumbers.contains(formatPort(port))
                         || (!kept.contains(port) && openedTargets.contains(formatPort(port.withPublishedPort(0)))))
                 .findFirst()
-                .map(port -> ("port %s is published only on %s, and this update would open it on all addresses: to keep"
-                                + " the address, use `panal stack deploy` or `panal service update`; to open the port,"
-                                + " give them the address %s, or remove the port first")
-                        .formatted(formatPort(port), port.address(), PortConfig.ALL_ADDRESSES));
+                .map(port -> ServiceCheckText.UPDATE_WOULD_OPEN_PORT.format(
+                        formatPort(port), port.address(), PortConfig.ALL_ADDRESSES));
     }
 
     /// Formats the published port as `80/tcp`. Uses the target port if the swarm chooses the published port.

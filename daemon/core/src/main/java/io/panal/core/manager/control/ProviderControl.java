@@ -4,6 +4,7 @@ import io.panal.api.model.IdentityProvider;
 import io.panal.api.model.Meta;
 import io.panal.api.model.ProviderSettings;
 import io.panal.api.model.User;
+import io.panal.api.reason.LeaderText;
 import io.panal.core.access.PrivilegedServices;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.Kind;
@@ -67,16 +68,13 @@ final class ProviderControl {
                 .findFirst();
         if (known.filter(User::isRemoved).isPresent()) {
             return new Response.Denied(
-                    "user %1$s was removed: an administrator can undo that with `panal dashboard serve NAME --oidc-readmit %1$s`"
-                            .formatted(known.get().name()));
+                    LeaderText.PROVIDER_USER_REMOVED.format(known.get().name()));
         }
         if (known.isPresent()) {
             applyRoles(known.get(), identity, provider.get(), turn);
         } else if (!provider.get().findMappedGroups(identity.groups()).isEmpty()) {
             if (!makeRoom(turn)) {
-                return new Response.Denied(
-                        "%d accounts of the provider are signed in, which is the limit: try again later"
-                                .formatted(ACCOUNTS_MAX));
+                return new Response.Denied(LeaderText.TOO_MANY_PROVIDER_ACCOUNTS.format(ACCOUNTS_MAX));
             }
             var user = new User(
                     turn.newId(),

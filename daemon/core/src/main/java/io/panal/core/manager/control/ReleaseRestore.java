@@ -16,6 +16,7 @@ import io.panal.api.model.StackRecord.Need;
 import io.panal.api.model.StackRecord.StackRelease;
 import io.panal.api.model.Stored;
 import io.panal.api.reason.ControlText;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.text.ImageNames;
 import io.panal.core.access.NameClaims;
 import io.panal.core.access.Stacks;
@@ -217,9 +218,7 @@ final class ReleaseRestore {
     private Optional<Response> execute(Command command) {
         workLeft -= estimateWork(command);
         if (workLeft < 0) {
-            return Optional.of(
-                    new Response.Refused(
-                            "so many changes are too much work for one request: deploy the release's file instead, or run `docker service rollback` for single services"));
+            return Optional.of(new Response.Refused(ServiceCheckText.RESTORE_TOO_COSTLY.format()));
         }
         Response response = commandHandler.apply(command, trial);
         if (response instanceof Response.Done done) {

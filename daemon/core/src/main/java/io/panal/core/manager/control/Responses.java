@@ -2,6 +2,7 @@ package io.panal.core.manager.control;
 
 import io.panal.api.model.Id;
 import io.panal.api.model.Stored;
+import io.panal.api.reason.LeaderText;
 import io.panal.api.reason.RefusalText;
 import java.util.List;
 
@@ -31,8 +32,7 @@ public final class Responses {
 
     /// The response to a deployer's command that timed out in the queue, because the user's share of the leader's
     /// CPU time was used up.
-    public static final Response THROTTLED = new Response.Unavailable(
-            "this user's requests have used up their share of the leader's time, and this one has changed nothing: send fewer at once, or try again in a few seconds");
+    public static final Response THROTTLED = new Response.Unavailable(LeaderText.LEADER_SHARE_USED_UP.format());
 
     private Responses() {}
 
@@ -50,7 +50,7 @@ public final class Responses {
     /// Returns the response to a request whose changes do not fit into one Raft log entry. It begins with
     /// Docker's words.
     public static Response tooLarge(String reason) {
-        return invalid("raft message is too large and can't be sent: %s; nothing has changed".formatted(reason));
+        return invalid(LeaderText.ENTRY_TOO_LARGE.format(reason));
     }
 
     static Response notFound(String kind, Id<?> id) {

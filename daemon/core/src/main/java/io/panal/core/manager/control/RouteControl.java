@@ -15,8 +15,10 @@ import io.panal.api.model.Secret;
 import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Settings;
+import io.panal.api.reason.CommonText;
 import io.panal.api.reason.ConflictText;
 import io.panal.api.reason.ControlText;
+import io.panal.api.reason.RouteCheckText;
 import io.panal.api.setting.Setting;
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.allocator.Attachments;
@@ -61,7 +63,7 @@ final class RouteControl {
         if (routes.isEmpty()) {
             return Routes.certificateSecretName(spec, view).isPresent()
                             && spec.routeClaim().equals(RouteClaim.NONE)
-                    ? Optional.of("the label %s needs the label %s".formatted(Label.HTTPS_CERTIFICATE, Label.HTTPS))
+                    ? Optional.of(RouteCheckText.LABEL_NEEDS_OTHER_LABEL.format(Label.HTTPS_CERTIFICATE, Label.HTTPS))
                     : checkPortNotUsedByRoutes(spec, self, view);
         }
         return checkReachableByProxy(spec, view)
@@ -84,8 +86,7 @@ final class RouteControl {
         return ambiguousNames(spec, view)
                 .filter(name -> !known.contains(name))
                 .findFirst()
-                .map(name -> "a label could mean %1$s or a deployer's %2$s_%1$s: write %2$s_%1$s, or remove that"
-                        .formatted(name, Stacks.of(spec.labels())));
+                .map(name -> RouteCheckText.AMBIGUOUS_NAME_IN_LABEL.format(name, Stacks.of(spec.labels())));
     }
 
     /// Returns the ambiguous secret and auth service names in a service's labels. A name is ambiguous if both
@@ -113,15 +114,15 @@ final class RouteControl {
         for (Setting<String> label : Settings.SERVICE_SECRETS) {
             if (spec.settings().find(label).isPresent()
                     && Routes.secret(label, spec, view).isEmpty()) {
-                return Optional.of("secret not found: %s; the label %s takes the name of a secret, not of a file"
-                        .formatted(spec.settings().value(label), label));
+                return Optional.of(RouteCheckText.LABEL_TAKES_SECRET_NAME.format(
+                        spec.settings().value(label), label));
             }
         }
         return Routes.secret(Label.HTTPS_USERS, spec, view).flatMap(secret -> {
             RouteClaim served = Routes.resolve(spec, view);
             boolean hasUsers = !Routes.users(spec, view).isEmpty();
-            String reason =
-                    "secret %s: %s".formatted(secret.spec().name(), hasUsers ? served.problem() : "it has no users");
+            String reason = CommonText.OF_SECRET.format(
+                    secret.spec().name(), hasUsers ? served.problem() : RouteCheckText.SECRET_HAS_NO_USERS.format());
             return hasUsers && !served.routes().isEmpty() ? Optional.empty() : Optional.of(reason);
         });
     }
@@ -188,7 +189,7 @@ final class RouteControl {
                         .mapToInt(other -> Routes.of(other.spec(), view).size())
                         .sum();
         return all > ROUTES_MAX
-                ? Optional.of("%d routes are more than the limit of %d for a swarm".formatted(all, ROUTES_MAX))
+                ? Optional.of(RouteCheckText.TOO_MANY_SWARM_ROUTES.format(all, ROUTES_MAX))
                 : Optional.empty();
     }
 
@@ -215,9 +216,8 @@ final class RouteControl {
                     return Optional.of(ConflictText.ROUTE_IN_USE.format(route.name(), other.name()));
                 }
                 if (hasOtherSecret && hosts.contains(route.host())) {
-                    return Optional.of(
-                            "service '%s' names another certificate for %s: keep the label %s on one service only"
-                                    .formatted(other.name(), route.host(), Label.HTTPS_CERTIFICATE));
+                    return Optional.of(RouteCheckText.TWO_CERTIFICATES_FOR_HOST.format(
+                            other.name(), route.host(), Label.HTTPS_CERTIFICATE));
                 }
             }
         }

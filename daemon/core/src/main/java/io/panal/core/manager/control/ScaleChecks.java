@@ -9,6 +9,7 @@ import io.panal.api.model.TaskSpec;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
 import io.panal.api.reason.ControlText;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.core.access.ServiceBindings;
 import io.panal.core.route.Routes;
 import io.panal.core.store.View;
@@ -22,8 +23,7 @@ final class ScaleChecks {
     static Optional<String> validate(Service service, View view) {
         ServiceSpec spec = service.spec();
         if (!spec.maxUnavailable().equals(spec.settings().find(Label.MAX_UNAVAILABLE))) {
-            return Optional.of(
-                    "the label %s is not for jobs, whose tasks end: remove it".formatted(Label.MAX_UNAVAILABLE));
+            return Optional.of(ServiceCheckText.LABEL_NOT_FOR_JOBS.format(Label.MAX_UNAVAILABLE));
         }
         return validatePolicy(service, view).or(() -> validateDependencies(service, view));
     }
@@ -65,8 +65,7 @@ final class ScaleChecks {
     /// Returns the error message for a service `caller` that depends on a service `sleeper`, which may scale to
     /// zero.
     private static String cannotWakeMessage(String caller, String sleeper) {
-        return "service %1$s depends on %2$s, which may sleep, and a call by its name cannot wake it: set %3$s of %2$s to 1"
-                .formatted(caller, sleeper, Label.SCALE_MIN);
+        return ServiceCheckText.DEPENDENCY_MAY_SLEEP.format(caller, sleeper, Label.SCALE_MIN);
     }
 
     /// Returns an error message if the autoscaling policy conflicts with the service's mode, routes, ports or
@@ -106,19 +105,17 @@ final class ScaleChecks {
         return spec.settings()
                 .find(Label.SCALE_CPU)
                 .filter(target -> cores > 0 && target >= cores)
-                .map(target ->
-                        "the service would never scale up, because a task may use only %s cores and %s is %s: set it to %s, or raise the limit"
-                                .formatted(cores, Label.SCALE_CPU, target, Math.round(cores * 700) / 1000.0));
+                .map(target -> ServiceCheckText.WOULD_NEVER_SCALE_UP.format(
+                        cores, Label.SCALE_CPU, target, Math.round(cores * 700) / 1000.0));
     }
 
     /// Returns an error message if the policy needs a route that the service lacks, or if a service that may scale
     /// to zero publishes a port.
     private static Optional<String> validateRoutesAndPorts(ServiceSpec spec, ScalePolicy policy, View view) {
         if (policy.countsRequests() && Routes.of(spec, view).isEmpty()) {
-            return Optional.of((policy.maySleep()
-                            ? "%smin=0 needs a route, because only its requests wake a service: add the label %s"
-                            : "%srequests needs a route, because only its requests are counted: add the label %s, or scale by cpu")
-                    .formatted(ScalePolicy.PREFIX, Label.HTTPS));
+            return Optional.of(
+                    (policy.maySleep() ? ServiceCheckText.SLEEP_NEEDS_ROUTE : ServiceCheckText.REQUESTS_NEED_ROUTE)
+                            .format(ScalePolicy.PREFIX, Label.HTTPS));
         }
         return policy.maySleep() && !spec.ports().isEmpty()
                 ? Optional.of(ControlText.PORT_CANNOT_WAKE.format(Label.SCALE_MIN))
@@ -133,19 +130,11 @@ final class ScaleChecks {
                 service.spec().taskTemplate(),
                 1)) {
             if (use.isScattered()) {
-                return Optional.of(
-                        "volume %s has one writer, and the service would have up to %d tasks. Set %s to 1, or mount the volume read-only, or give it a label: %s=many if they can share its files, or %s=false if each node may have its own"
-                                .formatted(
-                                        use.name(),
-                                        policy.max(),
-                                        Label.SCALE_MAX,
-                                        Label.VOLUME_WRITERS,
-                                        Label.VOLUME_PIN));
+                return Optional.of(ServiceCheckText.SCALING_WITH_ONE_WRITER.format(
+                        use.name(), policy.max(), Label.SCALE_MAX, Label.VOLUME_WRITERS, Label.VOLUME_PIN));
             }
             if (policy.maySleep() && VolumeSettings.of(use.labels()).isDump()) {
-                return Optional.of(
-                        "volume %s is saved by a dump, which needs a running task: set %s to 1, or save its files"
-                                .formatted(use.name(), Label.SCALE_MIN));
+                return Optional.of(ServiceCheckText.DUMP_NEEDS_RUNNING_TASK.format(use.name(), Label.SCALE_MIN));
             }
         }
         return Optional.empty();
@@ -192,15 +181,11 @@ final class ScaleChecks {
                 && requested.scalePolicy().isPresent()
                 && requested.replicas() == 0
                 && !stored.isStopped()) {
-            return Optional.of(
-                    "service %1$s scales by load, so `replicas: 0` does not stop it: `docker service scale %1$s=0` does"
-                            .formatted(requested.name()));
+            return Optional.of(ServiceCheckText.SCALE_TO_ZERO_STOPS.format(requested.name()));
         }
         if (requested.replicas() == previous.spec().replicas()) {
             if (previous.isAsleep() && requested.scalePolicy().isEmpty()) {
-                return Optional.of(
-                        "service %1$s was asleep, and no request wakes it now: `docker service scale %1$s=1` starts it"
-                                .formatted(requested.name()));
+                return Optional.of(ServiceCheckText.NO_REQUEST_WAKES_SERVICE.format(requested.name()));
             }
             return Optional.empty();
         }

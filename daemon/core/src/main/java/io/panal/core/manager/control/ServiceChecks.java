@@ -9,6 +9,7 @@ import io.panal.api.model.Stored;
 import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TaskTemplate;
 import io.panal.api.reason.ControlText;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.request.Constraint;
 import io.panal.core.expansion.ExpansionBudget;
 import io.panal.core.manager.allocator.Attachments;
@@ -141,8 +142,8 @@ final class ServiceChecks {
                         .footprints()
                         .findOutline(file.object())
                         .flatMap(values::findMissing)
-                        .map(missing -> "expanding %s failed: %s not found: add it to the service too"
-                                .formatted(file.name(), missing.replace(" ", " target ")))
+                        .map(missing -> ServiceCheckText.TEMPLATE_LACKS_FILE.format(
+                                file.name(), missing.replace(" ", " target ")))
                         .stream())
                 .findFirst();
     }

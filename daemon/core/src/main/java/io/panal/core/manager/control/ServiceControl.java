@@ -12,6 +12,7 @@ import io.panal.api.model.Service.UpdateStatus;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.Task;
 import io.panal.api.reason.ConflictText;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.reason.UpdateText;
 import io.panal.core.access.ForeignImages;
 import io.panal.core.access.NameClaims;
@@ -123,9 +124,7 @@ final class ServiceControl {
         var conflicts = new PublishedPorts.Conflicts(turn.view(), self);
         for (PortConfig port : spec.ports()) {
             if (PublishedPorts.isRegistryPort(turn.view(), port)) {
-                return Optional.of(Responses.invalid(
-                        "port '%d' is already in use by the swarm's own registry: `panal registry stop` frees it"
-                                .formatted(port.publishedPort())));
+                return Optional.of(Responses.invalid(ServiceCheckText.PORT_OF_REGISTRY.format(port.publishedPort())));
             }
             Optional<Response> refusal = conflicts
                     .find(port)

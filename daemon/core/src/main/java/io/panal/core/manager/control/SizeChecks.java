@@ -7,6 +7,8 @@ import io.panal.api.model.Revision;
 import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.SpecLimits;
+import io.panal.api.reason.LeaderText;
+import io.panal.api.text.Sizes;
 import io.panal.core.manager.allocator.PublishedPorts;
 import io.panal.core.store.Change;
 import io.panal.core.store.LogEntries;
@@ -38,7 +40,7 @@ final class SizeChecks {
                 validateLabels("network " + create.spec().name(), create.spec(), Optional.empty());
             case Command.UpdateNode update ->
                 validateLabels(
-                        "node " + update.id(),
+                        LeaderText.THE_NODE.format(update.id()),
                         update.spec(),
                         view.nodes().find(update.id()).map(Node::spec));
             case Command.UpdateCluster update ->
@@ -50,7 +52,7 @@ final class SizeChecks {
 
     private static Optional<String> validateLabels(String subject, Object spec, Optional<?> stored) {
         return SpecLimits.refusalOfSize(spec, stored)
-                .map(reason -> "%s is too large: %s: shorten its labels".formatted(subject, reason));
+                .map(reason -> LeaderText.LABELS_TOO_LARGE.format(subject, reason));
     }
 
     private static Optional<String> validateSpec(ServiceSpec spec, Id<Service> id, View view) {
@@ -58,7 +60,7 @@ final class SizeChecks {
         int allocated = stored.map(service -> service.endpoint().ports().size()).orElse(0);
         return SpecLimits.refusal(spec, stored.map(Service::spec), allocated)
                 .or(() -> PublishedPorts.findExcess(spec, id, view))
-                .map(reason -> "service %s is too large: %s".formatted(spec.name(), reason));
+                .map(reason -> LeaderText.SERVICE_TOO_LARGE.format(spec.name(), reason));
     }
 
     /// Returns the service without its previous spec if that spec is above the limits, and either the service is
@@ -82,7 +84,9 @@ final class SizeChecks {
         fresh.map(Change.Put::new).ifPresent(changes::add);
         return LogEntries.fits(changes, SPARE_BYTES, view)
                 ? Optional.empty()
-                : Optional.of("service %s is too large: with its ports and its previous spec it %s"
-                        .formatted(spec.name(), LogEntries.describeExcess(LogEntries.measure(changes), view)));
+                : Optional.of(LeaderText.SERVICE_TOO_LARGE.format(
+                        spec.name(),
+                        LeaderText.SERVICE_ENTRY_TAKES.format(
+                                Sizes.binary(LogEntries.measure(changes)), LogEntries.describeLimit(view))));
     }
 }

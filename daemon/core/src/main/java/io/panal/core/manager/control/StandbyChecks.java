@@ -11,6 +11,8 @@ import io.panal.api.model.TaskSpec;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.ReasonKind;
+import io.panal.api.reason.VolumeCheckText;
 import io.panal.api.request.Constraint;
 import io.panal.api.text.Sizes;
 import io.panal.core.manager.scheduler.CopyNodes;
@@ -73,7 +75,7 @@ final class StandbyChecks {
                             ? checkManagersForFailover(view)
                             : Optional.empty());
             if (reason.isPresent()) {
-                return Optional.of("volume %s: %s".formatted(use.name(), reason.get()));
+                return Optional.of(VolumeCheckText.OF_VOLUME.format(use.name(), reason.get()));
             }
         }
         return Optional.empty();
@@ -117,9 +119,8 @@ final class StandbyChecks {
                 .flatMap(Volume::standby)
                 .flatMap(Standby::copy)
                 .filter(copy -> copy.took().compareTo(stored.standbyInterval().orElse(interval)) > 0)
-                .map(copy ->
-                        "the last round of its standby took %d s, so the interval cannot be %d s: choose a longer one"
-                                .formatted(copy.took().toSeconds() + 1, interval.toSeconds()));
+                .map(copy -> VolumeCheckText.INTERVAL_SHORTER_THAN_ROUND.format(
+                        copy.took().toSeconds() + 1, interval.toSeconds()));
     }
 
     /// Returns an error message if no second node suits the volume's services and has enough disk space for the
@@ -137,10 +138,8 @@ final class StandbyChecks {
                     .filter(node -> isSecond.test(node.id()))
                     .flatMap(node -> VolumeDestinations.obstacle(group, node, view).stream())
                     .findFirst()
-                    .orElse("the swarm has only one");
-            return Optional.of(
-                    "a standby needs a second node that suits its services, and %s. Add a node, change the service, or remove the label %s"
-                            .formatted(example, Label.VOLUME_STANDBY));
+                    .orElse(VolumeCheckText.SWARM_HAS_ONE_NODE.format());
+            return Optional.of(VolumeCheckText.STANDBY_NEEDS_SECOND_NODE.format(example, Label.VOLUME_STANDBY));
         }
         long bytes = volumes.stream()
                 .filter(volume -> volume.standby().isEmpty())
@@ -149,23 +148,19 @@ final class StandbyChecks {
         return VolumeDestinations.forStandby(group, isSecond.and(node -> disks.hasRoom(node, bytes)), view)
                         .isPresent()
                 ? Optional.empty()
-                : Optional.of(
-                        "no suitable second node has room for a standby of %s: free a disk, add a node, or remove the label %s"
-                                .formatted(Sizes.decimal(bytes), Label.VOLUME_STANDBY));
+                : Optional.of(VolumeCheckText.STANDBY_NEEDS_ROOM.format(Sizes.decimal(bytes), Label.VOLUME_STANDBY));
     }
 
     /// Returns an error message if the swarm has fewer than the three managers that automatic volume failover
     /// needs.
     private static Optional<String> checkManagersForFailover(View view) {
         long managers = view.nodes().all().stream().filter(Node::isManager).count();
+        ReasonKind refusal = view.nodes().size() < AUTO_FAILOVER_MANAGERS_MIN
+                ? VolumeCheckText.FAILOVER_NEEDS_NODES
+                : VolumeCheckText.FAILOVER_NEEDS_MANAGERS;
         return managers >= AUTO_FAILOVER_MANAGERS_MIN
                 ? Optional.empty()
-                : Optional.of(
-                        "%s=auto needs three managers, so that two can decide when one is lost, and the swarm has %d: %srun `docker node promote NODE`, or remove the label"
-                                .formatted(
-                                        Label.VOLUME_FAILOVER,
-                                        managers,
-                                        view.nodes().size() < AUTO_FAILOVER_MANAGERS_MIN ? "add a node and " : ""));
+                : Optional.of(refusal.format(Label.VOLUME_FAILOVER, managers));
     }
 
     /// Returns a warning if [Label#VOLUME_COPY_NODES] allows no second node, so that the service's volumes get no
@@ -182,8 +177,7 @@ final class StandbyChecks {
                 .anyMatch(node -> allowed.allows(node) && !owner.equals(Optional.of(node.id())));
         return hasNode || allowed.constraints().isEmpty()
                 ? Optional.empty()
-                : Optional.of("volume %s gets no standby until %s allows a second node"
-                        .formatted(name, Label.VOLUME_COPY_NODES));
+                : Optional.of(VolumeCheckText.STANDBY_AWAITS_PERMISSION.format(name, Label.VOLUME_COPY_NODES));
     }
 
     /// Returns warnings about the replication of a service's volumes: a data loss limit that would block automatic
@@ -197,15 +191,13 @@ final class StandbyChecks {
             settings.settings()
                     .find(Label.VOLUME_FAILOVER_LOSS)
                     .filter(loss -> loss.compareTo(expectedLoss) < 0)
-                    .ifPresent(_ -> warnings.add(
-                            "the standby of volume %s may lack %d s of writes when the fence lets it take over, and then waits for you: raise %s"
-                                    .formatted(use.name(), expectedLoss.toSeconds(), Label.VOLUME_FAILOVER_LOSS)));
+                    .ifPresent(_ -> warnings.add(VolumeCheckText.STANDBY_MAY_LACK_TOO_MUCH.format(
+                            use.name(), expectedLoss.toSeconds(), Label.VOLUME_FAILOVER_LOSS)));
         }
         if (!uses.isEmpty()) {
             Transfers.writtenPaths(service)
-                    .forEach(path -> warnings.add(
-                            "service %s also writes to %s of its node, which the standby lacks: make it a named volume"
-                                    .formatted(service.spec().name(), path)));
+                    .forEach(path -> warnings.add(VolumeCheckText.STANDBY_LACKS_BIND.format(
+                            service.spec().name(), path)));
         }
         return warnings;
     }

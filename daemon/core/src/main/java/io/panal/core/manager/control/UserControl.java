@@ -8,6 +8,7 @@ import io.panal.api.model.User;
 import io.panal.api.model.UserAuthority;
 import io.panal.api.reason.AccessText;
 import io.panal.api.reason.ControlText;
+import io.panal.api.reason.LeaderText;
 import io.panal.api.request.Operation;
 import io.panal.core.access.Deployer;
 import io.panal.core.access.GrantChecks;
@@ -60,7 +61,7 @@ final class UserControl {
                 .flatMap(view.signIns()::userWithIdentity)
                 .filter(other -> !other.id().equals(user.id()))
                 .isPresent()) {
-            return new Response.Conflict("another user stands for this account of the identity provider");
+            return new Response.Conflict(LeaderText.ACCOUNT_HAS_OTHER_USER.format());
         }
         List<String> warnings = new ArrayList<>(PrivilegedServices.warnings(user, view));
         warnings.addAll(LockedServices.warnings(user, view));
@@ -70,9 +71,7 @@ final class UserControl {
                         .credentialsOf(user.id())
                         .all()
                         .equals(turn.view().signIns().credentialsOf(user.id()).all())) {
-            warnings.add(
-                    "the sessions, passkeys and laptop keys of user %1$s have ended with the previous key: `panal user link %1$s` prints a link"
-                            .formatted(user.name()));
+            warnings.add(LeaderText.CREDENTIALS_ENDED_WITH_KEY.format(user.name()));
         }
         view.users().all().stream()
                 .filter(other -> other.isRemoved()

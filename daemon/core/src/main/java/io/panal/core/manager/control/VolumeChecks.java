@@ -10,6 +10,7 @@ import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
 import io.panal.api.reason.ControlText;
+import io.panal.api.reason.VolumeCheckText;
 import io.panal.api.request.Constraint;
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.mounts.MountReview;
@@ -105,14 +106,14 @@ final class VolumeChecks {
     private static Optional<String> validateNamesAndLabels(Service service, View view) {
         List<VolumeUse> uses = VolumeUse.of(service, service.spec().taskTemplate(), 1);
         if (uses.stream().anyMatch(use -> use.isPinned() && use.name().length() > NAME_CHARACTERS_MAX)) {
-            return Optional.of("the name of a pinned volume has at most %d characters".formatted(NAME_CHARACTERS_MAX));
+            return Optional.of(VolumeCheckText.VOLUME_NAME_TOO_LONG.format(NAME_CHARACTERS_MAX));
         }
         for (ContainerSpec.Mount mount : service.spec().mounts()) {
             String secret = VolumeSettings.of(mount.volumeLabels()).repository();
             if (!secret.isEmpty()
                     && view.repositoryNamed(secret, mount.volumeLabels()).isEmpty()) {
                 return Optional.of(
-                        "volume %s: %s".formatted(mount.source(), BackupRuns.missingRepositoryMessage(secret)));
+                        VolumeCheckText.OF_VOLUME.format(mount.source(), BackupRuns.missingRepositoryMessage(secret)));
             }
         }
         return LabelChecks.findConflicts(service, view).stream()
@@ -159,9 +160,8 @@ final class VolumeChecks {
                     && known.isEmpty()
                     && view.countOf(service.id()).live() > 1
                     && !use.isOfSlot()) {
-                warnings.add(
-                        "service %1$s keeps the data of its first task; its other nodes keep their own volume %2$s: see `panal volume copies %2$s`"
-                                .formatted(service.spec().name(), use.name()));
+                warnings.add(VolumeCheckText.KEEPS_FIRST_TASKS_DATA.format(
+                        service.spec().name(), use.name()));
             }
         }
         return warnings;
@@ -189,9 +189,8 @@ final class VolumeChecks {
         return tied.stream()
                 .filter(Service::isConfined)
                 .findFirst()
-                .map(other ->
-                        "service %s ties its volumes to those of %s, which a deployer has written: they share one node and one standby, and only an administrator can move them. To avoid that, run one service for each stack"
-                                .formatted(service.spec().name(), other.spec().name()));
+                .map(other -> VolumeCheckText.TIED_TO_DEPLOYERS_VOLUMES.format(
+                        service.spec().name(), other.spec().name()));
     }
 
     /// Returns warnings about data that the service no longer finds after an update: unmounted volumes, removed
@@ -205,12 +204,10 @@ final class VolumeChecks {
                     .flatMap(use -> view.volumeNamed(use.name()).stream())
                     .flatMap(volume -> VolumeWaits.explainUnreachable(volume, view).stream())
                     .limit(1)
-                    .forEach(reason ->
-                            warnings.add("the last slots are removed, although one that stays cannot run: " + reason));
+                    .forEach(reason -> warnings.add(VolumeCheckText.LAST_SLOTS_REMOVED.format(reason)));
         }
-        VolumeUse.changedOptionsWarnings(driverOptionsBySource(previous), driverOptionsBySource(next))
-                .forEach(what ->
-                        warnings.add("service %s %s".formatted(next.spec().name(), what)));
+        warnings.addAll(VolumeUse.changedOptionsWarnings(
+                next.spec().name(), driverOptionsBySource(previous), driverOptionsBySource(next)));
         return warnings;
     }
 

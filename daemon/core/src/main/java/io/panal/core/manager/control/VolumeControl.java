@@ -11,6 +11,7 @@ import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeUse;
 import io.panal.api.reason.AccessText;
 import io.panal.api.reason.ControlText;
+import io.panal.api.reason.VolumeCommandText;
 import io.panal.core.access.Deployer;
 import io.panal.core.access.Stacks;
 import io.panal.core.access.VolumeRights;
@@ -49,9 +50,7 @@ final class VolumeControl {
                         || command.request() instanceof VolumeRequest.Copy
                         || command.request() instanceof VolumeRequest.Carried
                         || command.request() instanceof VolumeRequest.Adopt)) {
-            return new Response.Missing(
-                    "volume %s not found: `panal volume ls` lists the pinned volumes; `docker volume` on its node manages any other"
-                            .formatted(command.name()));
+            return new Response.Missing(VolumeCommandText.VOLUME_IS_NOT_PINNED.format(command.name()));
         }
         Volume volume = findOrCreate(command.name(), turn);
         return switch (command.request()) {
@@ -67,7 +66,7 @@ final class VolumeControl {
             case VolumeRequest.Carried(Id<Node> node, boolean isBack) ->
                 UncarriedVolumes.isInPanalOn(volume.name(), node, unclaimed, turn.view()) != isBack
                         ? startedResponse(volume.name())
-                        : new Response.Conflict("the node has not reported volume %s yet".formatted(volume.name()));
+                        : new Response.Conflict(VolumeCommandText.VOLUME_NOT_REPORTED.format(volume.name()));
             case VolumeRequest.Remove _ -> remove(volume, turn);
         };
     }
@@ -258,7 +257,7 @@ final class VolumeControl {
                 ? VolumeWaits.explainUnreachable(source.get(), view)
                         .or(() -> Transfers.explainNotReady(source.get()))
                         .or(() -> source.get().transfer().map(_ -> VolumeWaits.describeTransfer(source.get(), view)))
-                : Optional.of("volume %s exists already".formatted(volume.name()));
+                : Optional.of(VolumeCommandText.VOLUME_NAME_TAKEN.format(volume.name()));
         if (obstacle.isPresent()) {
             return new Response.Conflict(obstacle.get());
         }
@@ -299,8 +298,7 @@ final class VolumeControl {
             if (!VolumeUse.isValidName(name)
                     || !VolumeUse.isValidName(entry.getValue().volume())
                     || name.length() > VolumeChecks.NAME_CHARACTERS_MAX) {
-                return new Response.Refused(
-                        "\"%s\" is no name for a volume: use 2 to 200 of [a-zA-Z0-9_.-]".formatted(name));
+                return new Response.Refused(VolumeCommandText.INVALID_NEW_VOLUME_NAME.format(name));
             }
             Optional<Volume> busy = view.volumeNamed(name)
                     .filter(stored ->
@@ -318,12 +316,11 @@ final class VolumeControl {
                         .filter(Filters::acceptsTasks)
                         .or(() -> VolumeDestinations.forGroup(group, "", view));
         if (target.isEmpty()) {
-            return new Response.Conflict("no node suits the services of volume %s: %s"
-                    .formatted(
-                            volume.name(),
-                            VolumeDestinations.hostObstacleElsewhere(group, view)
-                                    .map("%s. Provide that first"::formatted)
-                                    .orElse("add a node, or change their constraints")));
+            return new Response.Conflict(VolumeCommandText.NO_NODE_SUITS_VOLUME.format(
+                    volume.name(),
+                    VolumeDestinations.hostObstacleElsewhere(group, view)
+                            .map(VolumeCommandText.PROVIDE_THAT_FIRST::format)
+                            .orElse(VolumeCommandText.ADD_NODE_OR_CHANGE_CONSTRAINTS.format())));
         }
         // The task that is to be replaced holds the resources that its successor needs.
         boolean isHome = volume.isOwnedBy(target.get().id()) && !target.get().isDown();
@@ -379,8 +376,7 @@ final class VolumeControl {
             String id = volume.backups().current().get().id();
             BackupRuns.abort(volume, Volume.Outcome.ofCancellation(id, turn.now(), ""), turn);
         } else {
-            return new Response.Conflict(
-                    "no move, restore or backup of volume %s is under way".formatted(volume.name()));
+            return new Response.Conflict(VolumeCommandText.NOTHING_TO_CANCEL.format(volume.name()));
         }
         return Responses.success(volume.id());
     }
@@ -403,8 +399,7 @@ final class VolumeControl {
 
     /// Returns the conflict response for a volume that has changed nodes since the user read the volume's state.
     private static Response staleEpochResponse(Volume volume) {
-        return new Response.Conflict("volume %s has changed its node meanwhile: `panal volume ls` shows where it is"
-                .formatted(volume.name()));
+        return new Response.Conflict(VolumeCommandText.VOLUME_CHANGED_NODE.format(volume.name()));
     }
 
     /// Unpins a volume from the owner node and abandons the data, so that tasks can start on another node. Fails
@@ -435,14 +430,9 @@ final class VolumeControl {
                 .filter(Task::isDesired)
                 .findFirst();
         if (outdated.isPresent()) {
-            return new Response.Conflict(
-                    "volume %s is in use by a task of %s that its update has not replaced: finish that update first"
-                            .formatted(
-                                    volume.name(),
-                                    view.services()
-                                            .require(outdated.get().serviceId())
-                                            .spec()
-                                            .name()));
+            return new Response.Conflict(VolumeCommandText.VOLUME_USED_BY_OLD_TASK.format(
+                    volume.name(),
+                    view.services().require(outdated.get().serviceId()).spec().name()));
         }
         if (volume.transfer().isPresent()) {
             return new Response.Conflict(Transfers.obstacle(volume, view).orElseThrow());
@@ -452,9 +442,8 @@ final class VolumeControl {
                         .filter(node -> !node.isDown())
                         .isEmpty()
                 && volume.owner().isPresent()) {
-            return new Response.Conflict(
-                    "volume %1$s is on %2$s, which is down or removed, so its files cannot be deleted: wait for the node, or use `panal volume forget %1$s`"
-                            .formatted(volume.name(), volume.home().hostname()));
+            return new Response.Conflict(VolumeCommandText.FILES_CANNOT_BE_DELETED.format(
+                    volume.name(), volume.home().hostname()));
         }
         if (volume.owner().isPresent()) {
             turn.put(volume.withCondition(new Volume.Condition(

@@ -5,6 +5,7 @@ import io.panal.api.model.Network;
 import io.panal.api.model.Node;
 import io.panal.api.model.Task;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.LeaderText;
 import io.panal.core.ClockJumps;
 import io.panal.core.agent.Assignments;
 import io.panal.core.agent.VolumeOrder;
@@ -208,7 +209,7 @@ public final class Dispatcher {
         // Ends the session with the most reports instead of the latest one, so that one node cannot block the
         // others' reports.
         while (inbox.queuedWeight() >= limits.waitingReports()) {
-            String reason = "%d reports are already waiting: connect again later".formatted(inbox.queuedWeight());
+            String reason = LeaderText.REPORTS_WAITING.format(inbox.queuedWeight());
             inbox.dropLargestBacklog().ifPresent(busiest -> endSession(busiest, reason));
         }
         if (isCurrent(event.node(), event.session())) {
@@ -257,7 +258,7 @@ public final class Dispatcher {
         quarantine.recordFault("node=" + node, failure);
         inbox.drop(node);
         storageReports.drop(node);
-        endSession(node, "the leader has failed on this node's data; its log says why");
+        endSession(node, LeaderText.LEADER_FAILED_ON_NODE.format());
     }
 
     /// Ends the sessions of all nodes whose reports were processed by a failed turn.
@@ -317,7 +318,7 @@ public final class Dispatcher {
     /// Drops the queued reports of a node, which are too large for a Raft log entry, and ends its session.
     public void rejectOversizedReports(Id<Node> node) {
         inbox.drop(node);
-        endSession(node, "this node's reports are too large for the log");
+        endSession(node, LeaderText.REPORTS_TOO_LARGE.format());
     }
 
     /// Returns when the dispatcher must next run: to check for node heartbeat timeouts, or to call [#detectStall].
@@ -420,8 +421,8 @@ public final class Dispatcher {
         Optional<Node> node = view.nodes().find(id);
         if (node.isEmpty()) {
             sessions.remove(id);
-            return Optional.of(new ManagerEffect.EndSession(
-                    id, session.sessionId(), "node %s is not in this swarm".formatted(id)));
+            return Optional.of(
+                    new ManagerEffect.EndSession(id, session.sessionId(), LeaderText.NODE_NOT_IN_SWARM.format(id)));
         }
         // The node's registration is not committed yet. The commit marks the node again.
         if (node.get().status().state() != Node.State.READY) {

@@ -10,6 +10,7 @@ import io.panal.api.model.TaskState;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.VolumeCommandText;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.manager.allocator.Attachments;
@@ -76,9 +77,7 @@ final class TrialPartners {
     void add(Service service) {
         String name = service.spec().name();
         if (!BackupRuns.mayRunPartnerOn(node, service, view)) {
-            gaps.add(
-                    "the constraints of %1$s keep it off this worker: if it may have that service's secrets and data, run `docker service update --label-add %2$s=true %1$s`"
-                            .formatted(name, Label.BACKUP_CHECK_ANYWHERE.key()));
+            gaps.add(VolumeCommandText.PARTNER_KEPT_OFF_WORKER.format(name, Label.BACKUP_CHECK_ANYWHERE.key()));
             return;
         }
         Task task = createTrialTask(service, 1, node, view);
@@ -86,8 +85,7 @@ final class TrialPartners {
                 .filter(volume -> !volume.isOwnedBy(node))
                 .toList();
         if (!elsewhere.isEmpty() && !CopyNodes.of(elsewhere, view).allows(node, view)) {
-            gaps.add(
-                    "%s did not run, because %s keeps its data off this node".formatted(name, Label.VOLUME_COPY_NODES));
+            gaps.add(VolumeCommandText.PARTNER_DATA_KEPT_OFF_NODE.format(name, Label.VOLUME_COPY_NODES));
             return;
         }
         Optional<Assignment> order = Orders.assignment(task, TaskState.RUNNING, common);
@@ -96,7 +94,7 @@ final class TrialPartners {
                 .mapToLong(String::length)
                 .sum();
         if (order.isEmpty() || fileCharacters + characters > FILE_CHARACTERS_MAX) {
-            gaps.add("the secrets and configs of %s are too large for a check".formatted(name));
+            gaps.add(VolumeCommandText.PARTNER_FILES_TOO_LARGE.format(name));
             return;
         }
         fileCharacters += characters;
@@ -105,9 +103,7 @@ final class TrialPartners {
             findBackupToRestore(use)
                     .ifPresentOrElse(
                             copies::add,
-                            () -> gaps.add(
-                                    "%s had no data, because its volume has no backup: run `panal volume backup %s`"
-                                            .formatted(name, use.name())));
+                            () -> gaps.add(VolumeCommandText.PARTNER_WITHOUT_BACKUP.format(name, use.name())));
         }
         partners.add(new VolumeOrder.Partner(order.get(), copies));
     }

@@ -5,6 +5,7 @@ import io.panal.api.model.Label;
 import io.panal.api.model.Node;
 import io.panal.api.model.Volume;
 import io.panal.api.reason.DataText;
+import io.panal.api.reason.VolumeCheckText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,14 +37,13 @@ record JoinedVolume(String service, String volume, int slot, Node home, boolean 
             return Optional.empty();
         }
         String cause = DataText.WOULD_JOIN_VOLUME.format(service, volume, home.hostname(), DataNodes.summarize(others));
-        String copy = "copy the other tasks' files into %s.%d with `docker cp`".formatted(service, slot);
         return Optional.of(
                 isScaleToOne
-                        ? new Objection(cause, copy + " first", List.of(volume))
+                        ? new Objection(
+                                cause, VolumeCheckText.COPY_OTHER_TASKS_FILES.format(service, slot), List.of(volume))
                         : new Objection(
                                 cause,
-                                "%s, run `panal service scale --leave-data %s %s=1`, and repeat this; or give the volume the label %s=false if each node has its own"
-                                        .formatted(copy, volume, service, Label.VOLUME_PIN),
+                                VolumeCheckText.COPY_FILES_AND_SCALE.format(service, slot, volume, Label.VOLUME_PIN),
                                 List.of()));
     }
 }

@@ -8,6 +8,7 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
 import io.panal.api.reason.ControlText;
+import io.panal.api.reason.LeaderText;
 import io.panal.core.fence.Fences;
 import io.panal.core.fence.Protection;
 import io.panal.core.manager.turn.Plan;
@@ -133,7 +134,7 @@ public final class FencedSlots {
                 .nodeId()
                 .flatMap(view.nodes()::find)
                 .map(Node::hostname)
-                .orElse("a removed node");
+                .orElse(LeaderText.A_REMOVED_NODE.format());
         if (predecessor.isLeased()) {
             return ControlText.AWAITS_FENCE_OF_TASK.format(node);
         }

@@ -12,6 +12,7 @@ import io.panal.api.model.TaskState;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.volume.SystemPaths;
 import io.panal.core.decision.Decision;
 import io.panal.core.fence.Fences;
@@ -94,8 +95,9 @@ public final class Rebalancer {
             if (serviceIds.isEmpty() ? !isReplicated : !serviceIds.contains(service.id())) {
                 continue;
             }
-            Optional<String> obstacle =
-                    isReplicated ? findBlocker(service, view) : Optional.of("only replicated services move");
+            Optional<String> obstacle = isReplicated
+                    ? findBlocker(service, view)
+                    : Optional.of(ServiceCheckText.ONLY_REPLICATED_MOVES.format());
             if (obstacle.isPresent()) {
                 staying.put(service.id(), obstacle.get());
                 continue;
@@ -108,8 +110,8 @@ public final class Rebalancer {
                         service.id(),
                         byPin.getOrDefault(true, List.of()).stream()
                                         .allMatch(task -> AnonymousVolumes.hasData(task, view))
-                                ? "it has files in an anonymous volume, which would stay behind"
-                                : "it is pinned to its volumes; `panal volume move` moves a volume with its tasks");
+                                ? ServiceCheckText.ANONYMOUS_FILES_WOULD_STAY.format()
+                                : ServiceCheckText.PINNED_TO_VOLUMES.format());
             }
         }
         return new Proposal(RebalancePlanner.plan(movable, view), staying);
@@ -222,16 +224,16 @@ public final class Rebalancer {
     /// Returns why the service cannot be rebalanced now; empty if a rebalance may start.
     private static Optional<String> findBlocker(Service service, View view) {
         if (service.rebalanceUnderWay().isPresent()) {
-            return Optional.of("an earlier rebalance still moves its tasks");
+            return Optional.of(ServiceCheckText.EARLIER_REBALANCE_RUNS.format());
         }
         if (service.updateStatus()
                 .filter(status -> status.completedAt().isEmpty())
                 .isPresent()) {
-            return Optional.of("its update has not completed");
+            return Optional.of(ServiceCheckText.UPDATE_NOT_COMPLETED.format());
         }
         return Dependencies.findUnmet(service, view)
                 .map(Dependencies.UnmetDependency::sentence)
-                .map(reason -> "new tasks would not start: " + reason);
+                .map(reason -> ServiceCheckText.NEW_TASKS_WOULD_NOT_START.format(reason));
     }
 
     /// Starts a user's rebalance, with the moves that [#propose] computes.
@@ -257,7 +259,7 @@ public final class Rebalancer {
                 .filter(slot -> rebalancer.moves.containsKey(slot.key().number()))
                 .toList();
         if (Updater.isUnderWay(service) || Updater.isDue(service, slots, turn)) {
-            rebalancer.end(moving, "an update of the service has begun");
+            rebalancer.end(moving, ServiceCheckText.UPDATE_HAS_BEGUN.format());
         } else {
             rebalancer.advance(moving);
         }
@@ -281,12 +283,11 @@ public final class Rebalancer {
         }
         Optional<Task> failed = updater.decisiveFailure(rules, tried, moves.size());
         failed.ifPresent(this::returnVolumes);
-        Optional<String> failure = failed.map(task -> "task %s failed on its new node: %s"
-                        .formatted(
-                                task.id(),
-                                task.status().err().isEmpty()
-                                        ? task.status().message()
-                                        : task.status().err()))
+        Optional<String> failure = failed.map(task -> ServiceCheckText.TASK_FAILED_ON_NEW_NODE.format(
+                        task.id(),
+                        task.status().err().isEmpty()
+                                ? task.status().message()
+                                : task.status().err()))
                 .or(() -> slots.stream().flatMap(this::volumeMoveErrors).findFirst())
                 .or(() -> remaining.isEmpty()
                         ? Optional.empty()
@@ -295,7 +296,7 @@ public final class Rebalancer {
             end(
                     slots,
                     failure.orElse(
-                            tried.size() < slots.size() ? "tasks or nodes have changed since the plan was made" : ""));
+                            tried.size() < slots.size() ? ServiceCheckText.REBALANCE_PLAN_OUTDATED.format() : ""));
             return;
         }
         slots.stream().filter(slot -> slot.desired().size() > 1).forEach(this::finishStartFirst);
@@ -362,7 +363,7 @@ public final class Rebalancer {
                         .transfers()
                         .last()
                         .filter(last -> !last.isGood() && last.at().isAfter(rebalance.startedAt()))
-                        .map(last -> "volume %s did not move: %s".formatted(volume.name(), last.error()))
+                        .map(last -> ServiceCheckText.VOLUME_DID_NOT_MOVE.format(volume.name(), last.error()))
                         .stream());
     }
 

@@ -12,6 +12,7 @@ import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
 import io.panal.api.model.VolumeUse;
 import io.panal.api.reason.ControlText;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.reason.UpdateText;
 import io.panal.core.decision.Decision;
 import io.panal.core.manager.scheduler.DisruptionBudget;
@@ -728,7 +729,7 @@ final class Updater {
                 status.startedAt(),
                 Optional.empty(),
                 (isRollback ? UpdateText.ROLLBACK_PAUSED : UpdateText.UPDATE_PAUSED).format(reason)
-                        + refusal.map("; it is not rolled back, because "::concat)
+                        + refusal.map(cause -> "; " + ServiceCheckText.ROLLBACK_REFUSED.format(cause))
                                 .orElse(""))));
         turn.decide(new Decision.UpdatePause(service, isRollback, reason, error));
     }

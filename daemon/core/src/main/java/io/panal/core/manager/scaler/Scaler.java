@@ -7,6 +7,7 @@ import io.panal.api.model.Scaling;
 import io.panal.api.model.Service;
 import io.panal.api.model.ServiceSpec;
 import io.panal.api.model.TaskState;
+import io.panal.api.reason.ServiceCheckText;
 import io.panal.api.reason.UpdateText;
 import io.panal.core.agent.LoadReport;
 import io.panal.core.manager.turn.Turn;
@@ -32,8 +33,7 @@ public final class Scaler {
     /// The number of reporting periods after which a node's last load report is stale.
     private static final int PERIODS_MISSED = 3;
     /// Explains to users why a service with files in an anonymous volume is not scaled to zero.
-    private static final String ANONYMOUS_VOLUME_MESSAGE =
-            "sleep would delete the files of its anonymous volume; mount a named volume or a tmpfs there";
+    private static final String ANONYMOUS_VOLUME_MESSAGE = ServiceCheckText.SLEEP_WOULD_DELETE_FILES.format();
 
     /// A node's load report, with the time of arrival.
     private record ReceivedReport(LoadReport report, Instant at) {

@@ -8,6 +8,7 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
 import io.panal.api.model.VolumeHome;
+import io.panal.api.reason.VolumeCheckText;
 import io.panal.api.request.Constraint;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.Kind;
@@ -109,8 +110,7 @@ public final class HomePlacement {
                 .findFirst()
                 .orElseThrow()
                 .path();
-        String reason = "volume at %s is on %s, which may be restarting; drain that node to start without its files"
-                .formatted(path, node.hostname());
+        String reason = VolumeCheckText.ANONYMOUS_VOLUME_AWAITS_NODE.format(path, node.hostname());
         if (!task.status().err().equals(reason) && turn.hasRoomFor(task)) {
             turn.put(task.withWaitReason(TaskStatus.Reason.VOLUME_UNAVAILABLE, reason, turn.now()));
         }

@@ -11,6 +11,7 @@ import io.panal.api.model.TaskSpec;
 import io.panal.api.model.TaskState;
 import io.panal.api.model.VolumeUse;
 import io.panal.api.reason.ForecastText;
+import io.panal.api.reason.LeaderText;
 import io.panal.api.reason.PlacementText;
 import io.panal.api.reason.Reason;
 import io.panal.api.request.Constraint;
@@ -235,7 +236,10 @@ public final class NodeSuitability {
                         ? PlacementText.NODE_DOWN.format()
                         : PlacementText.NODE_DOWN_BECAUSE.format(message);
             }
-            return "is " + node.status().state().word() + (message.isEmpty() ? "" : ": " + message);
+            String state = node.status().state().word();
+            return message.isEmpty()
+                    ? LeaderText.NODE_IN_STATE.format(state)
+                    : LeaderText.NODE_IN_STATE_BECAUSE.format(state, message);
         }
         return PlacementText.NODE_UNAVAILABLE.format(node.spec().availability().word());
     }
@@ -286,7 +290,7 @@ public final class NodeSuitability {
     private String describePlatformMismatch(Node node) {
         String platform = node.description()
                 .map(description -> formatPlatform(description.platform()))
-                .orElse("of an unknown platform");
+                .orElse(LeaderText.UNKNOWN_PLATFORM.format());
         String requested =
                 need.revision().spec().placement().map(TaskSpec.Placement::platforms).orElse(List.of()).stream()
                         .map(NodeSuitability::formatPlatform)
@@ -310,7 +314,7 @@ public final class NodeSuitability {
                         view.services()
                                 .find(task.serviceId())
                                 .map(service -> service.spec().name())
-                                .orElse("a task that is stopping"));
+                                .orElse(LeaderText.A_STOPPING_TASK.format()));
             }
         }
         return PlacementText.PORT_TAKEN.format();

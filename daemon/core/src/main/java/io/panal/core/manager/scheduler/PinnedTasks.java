@@ -6,6 +6,7 @@ import io.panal.api.model.Task;
 import io.panal.api.model.TaskStatus.Reason;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.VolumeCheckText;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
@@ -190,7 +191,7 @@ final class PinnedTasks {
     private String hintAtOtherCopy(Volume volume, View view) {
         return unclaimed.holders(List.of(volume.name()), Volume.Content.FILLED, view).stream()
                 .findFirst()
-                .map(node -> "; the task then uses the volume of this name that %s has".formatted(node.hostname()))
+                .map(node -> "; " + VolumeCheckText.TASK_THEN_USES_OTHER_COPY.format(node.hostname()))
                 .orElse("");
     }
 

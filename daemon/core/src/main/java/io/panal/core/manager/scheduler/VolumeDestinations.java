@@ -4,7 +4,9 @@ import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.Service;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.ReasonKind;
 import io.panal.api.reason.StandbyText;
+import io.panal.api.reason.VolumeCommandText;
 import io.panal.core.store.Load;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
@@ -24,9 +26,10 @@ public final class VolumeDestinations {
     /// Checks that a node can take a set of volumes that must stay together, by checking that the volumes'
     /// services can run there. Returns an error message with a remedy, or empty.
     public static Optional<String> validateTarget(VolumeClaims.Group group, Node node, View view) {
-        String remedy =
-                Filters.acceptsTasks(node) ? ": choose another node, or change the service" : ": choose another node";
-        return obstacle(group, node, view).map(reason -> reason + remedy);
+        ReasonKind remedy = Filters.acceptsTasks(node)
+                ? VolumeCommandText.CHOOSE_OTHER_NODE_OR_CHANGE
+                : VolumeCommandText.CHOOSE_OTHER_NODE;
+        return obstacle(group, node, view).map(remedy::format);
     }
 
     /// Returns why a set of volumes cannot move to the node because the services that use the volumes cannot run

@@ -10,6 +10,7 @@ import io.panal.api.model.TaskState;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.reason.ControlText;
+import io.panal.api.reason.VolumeCommandText;
 import io.panal.api.request.Constraint;
 import io.panal.api.schedule.Cron;
 import io.panal.core.access.Stacks;
@@ -61,15 +62,13 @@ public final class BackupRuns {
     public static String missingRepositoryMessage(String secretName, Volume volume, String option) {
         String name = secretName.isEmpty() ? VolumeSettings.of(volume).repository() : secretName;
         return name.isEmpty()
-                ? "volume %s names no repository: give its secret with %s, or in the label %s"
-                        .formatted(volume.name(), option, Label.BACKUP_TO)
+                ? VolumeCommandText.REPOSITORY_NOT_NAMED.format(volume.name(), option, Label.BACKUP_TO)
                 : missingRepositoryMessage(name);
     }
 
     /// Returns the error message for a backup repository's secret that does not exist or belongs to a deployer.
     public static String missingRepositoryMessage(String secret) {
-        return "secret %1$s, the repository for backups, does not exist, or is a deployer's: create it with `docker secret create %1$s FILE`"
-                .formatted(secret);
+        return VolumeCommandText.REPOSITORY_SECRET_MISSING.format(secret);
     }
 
     /// Starts one backup or check for a volume, and for the volumes that are backed up together with that volume.
@@ -166,13 +165,14 @@ public final class BackupRuns {
         return VolumeWaits.explainUnreachable(volume, view)
                 .or(() -> Transfers.explainNotReady(volume))
                 .or(() -> volume.transfer()
-                        .map(_ -> VolumeWaits.describeTransfer(volume, view) + ": try again afterwards"))
+                        .map(_ -> VolumeCommandText.TRY_AGAIN_AFTERWARDS.format(
+                                VolumeWaits.describeTransfer(volume, view))))
                 .or(() -> volume.backups()
                         .current()
-                        .map(run ->
-                                "a backup of volume %1$s is %2$s: wait for its end, or run `panal volume cancel %1$s`"
-                                        .formatted(
-                                                volume.name(), run.check().isEmpty() ? "running" : "being checked")));
+                        .map(run -> (run.check().isEmpty()
+                                        ? VolumeCommandText.BACKUP_IS_RUNNING
+                                        : VolumeCommandText.BACKUP_IS_BEING_CHECKED)
+                                .format(volume.name())));
     }
 
     /// Returns an error message if no test restore is possible, because the volume has no backup or no service

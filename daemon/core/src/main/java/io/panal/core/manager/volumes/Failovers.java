@@ -10,6 +10,7 @@ import io.panal.api.model.TaskState;
 import io.panal.api.model.TaskStatus;
 import io.panal.api.model.Volume;
 import io.panal.api.reason.StandbyText;
+import io.panal.api.reason.VolumeCommandText;
 import io.panal.api.text.Durations;
 import io.panal.core.decision.Decision;
 import io.panal.core.decision.VolumeReason;
@@ -380,23 +381,20 @@ public final class Failovers {
         String name = volume.name();
         Optional<StandbyGroup> group = StandbyGroup.of(volume, view);
         if (group.isEmpty()) {
-            return Optional.of("volume %1$s has no standby: the label %2$s=5s makes one while its node is up, and %3$s"
-                    .formatted(name, Label.VOLUME_STANDBY, adviseRestore(volume, view)));
+            return Optional.of(VolumeCommandText.NO_STANDBY_TO_TAKE_OVER.format(
+                    name, Label.VOLUME_STANDBY, adviseRestore(volume, view)));
         }
         if (!group.get().isLost(view)) {
             return Optional.of(
-                    "volume %1$s is on %2$s, which is up: `panal volume move %1$s NODE` moves it without a loss. If the node has just failed, try again when `docker node ls` shows it as down"
-                            .formatted(name, volume.home().hostname()));
+                    VolumeCommandText.OWNER_IS_UP.format(name, volume.home().hostname()));
         }
         return group.get().volumes().stream()
                 .filter(member -> member.transfer().isPresent())
                 .findFirst()
                 .flatMap(busy -> Transfers.obstacle(busy, view))
                 .or(() -> obstacle(group.get(), view)
-                        .map(reason ->
-                                "the standby of volume %1$s cannot take over: %2$s. Remove that cause, or wait for %3$s; %4$s"
-                                        .formatted(
-                                                name, reason, volume.home().hostname(), adviseRestore(volume, view))));
+                        .map(reason -> VolumeCommandText.TAKEOVER_REFUSED.format(
+                                name, reason, volume.home().hostname(), adviseRestore(volume, view))));
     }
 
     /// Fails over at a user's request. If the owner's disk is faulty but may be readable, first tries to replicate
@@ -442,6 +440,6 @@ public final class Failovers {
     /// impossible.
     private static String adviseRestore(Volume volume, View view) {
         return BackupDependency.obstacleToRestore(volume, view)
-                .orElse("`panal volume restore %s` returns to a backup".formatted(volume.name()));
+                .orElse(VolumeCommandText.RESTORE_RETURNS_TO_BACKUP.format(volume.name()));
     }
 }

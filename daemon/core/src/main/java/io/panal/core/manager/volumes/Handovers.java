@@ -4,6 +4,7 @@ import io.panal.api.model.Handover;
 import io.panal.api.model.Node;
 import io.panal.api.model.Standby;
 import io.panal.api.model.Volume;
+import io.panal.api.reason.VolumeCommandText;
 import io.panal.core.decision.Decision;
 import io.panal.core.decision.VolumeReason;
 import io.panal.core.manager.turn.Turn;
@@ -92,12 +93,12 @@ final class Handovers {
                         && found.volumes().containsAll(volumes))
                 .filter(found -> found.standby().map(Standby::node).equals(Optional.of(transfer.target())));
         if (group.isEmpty()) {
-            abort(transfer, "its standby or its services have changed meanwhile", turn);
+            abort(transfer, VolumeCommandText.HANDOVER_OUTDATED.format(), turn);
         } else if (group.get().isOwnerAway(view)) {
             abort(
                     transfer,
-                    "the source %s went down"
-                            .formatted(volumes.getFirst().home().hostname()),
+                    VolumeCommandText.SOURCE_WENT_DOWN.format(
+                            volumes.getFirst().home().hostname()),
                     turn);
         } else {
             Failovers.obstacleToHandover(group.get(), view)
@@ -128,7 +129,7 @@ final class Handovers {
     /// move. Stops the tasks once a replication pass finishes quickly, or the maximum number of passes is reached.
     private void catchUp() {
         if (group.isLost(turn.view())) {
-            fail("its node cannot serve it");
+            fail(VolumeCommandText.NODE_CANNOT_SERVE_VOLUME.format());
             return;
         }
         // The tasks keep running meanwhile, and the standby's node gets the time to report its fault.
@@ -165,7 +166,7 @@ final class Handovers {
                             this::fail,
                             () -> beginRound(transfer.withPhase(Volume.Phase.FINISHING), newPhaseProgress()));
         } else if (handover.isRescue() && hasLasted(RESCUE_TIMEOUT)) {
-            fail("its tasks do not stop");
+            fail(VolumeCommandText.TASKS_DO_NOT_STOP.format());
         }
     }
 
@@ -179,7 +180,7 @@ final class Handovers {
             fail(unreadable.get());
         } else if (handover.isRescue()
                 && hasLasted(RESCUE_TIMEOUT.plusSeconds(group.sizeBytes() / SLOWEST_BYTES_PER_SECOND))) {
-            fail("its last round does not end");
+            fail(VolumeCommandText.LAST_ROUND_DOES_NOT_END.format());
         } else if (!group.isRunning() && handover.rounds() >= ROUNDS_MAX && hasLasted(RETRY_PERIOD)) {
             fail(roundFailureMessage());
         } else if (!group.isRunning()
@@ -214,7 +215,7 @@ final class Handovers {
     /// Returns the error message for a volume that cannot move to the standby node, because replication keeps
     /// failing. Includes the last reported cause.
     private String roundFailureMessage() {
-        return "the rounds of its standby fail"
+        return VolumeCommandText.ROUNDS_FAIL.format()
                 + standby.failure().map(failure -> ": " + failure.reason()).orElse("");
     }
 

@@ -10,6 +10,7 @@ import io.panal.api.model.Service;
 import io.panal.api.model.Task;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.VolumeCommandText;
 import io.panal.api.volume.SystemPaths;
 import io.panal.core.access.Stacks;
 import io.panal.core.manager.scheduler.CopyNodes;
@@ -49,35 +50,31 @@ public final class Transfers {
     /// Returns why a volume cannot leave the owner node now; empty if a move can start.
     public static Optional<String> obstacle(Volume volume, View view) {
         if (volume.transfer().isPresent()) {
-            return Optional.of("%s: wait for that, or end it with `panal volume cancel %s`"
-                    .formatted(VolumeWaits.describeTransfer(volume, view), volume.name()));
+            return Optional.of(VolumeCommandText.AWAIT_OR_END_TRANSFER.format(
+                    VolumeWaits.describeTransfer(volume, view), volume.name()));
         }
         return VolumeWaits.explainUnreachable(volume, view)
                 .or(() -> explainNotReady(volume))
                 .or(() -> VolumeClaims.tasksMounting(volume, view).stream()
                         .filter(task -> task.isDesired() && !VolumeClaims.claims(task, volume, view))
                         .findFirst()
-                        .map(task ->
-                                "service %s mounts volume %s on %s, and would not follow it: it is global, has several replicas, or has switched pinning off; stop that service first"
-                                        .formatted(
-                                                view.services()
-                                                        .require(task.serviceId())
-                                                        .spec()
-                                                        .name(),
-                                                volume.name(),
-                                                volume.home().hostname())));
+                        .map(task -> VolumeCommandText.SERVICE_WOULD_NOT_FOLLOW.format(
+                                view.services().require(task.serviceId()).spec().name(),
+                                volume.name(),
+                                volume.home().hostname())));
     }
 
     /// Returns an error message if the owner's copy of the volume is not complete and ready; otherwise empty.
     public static Optional<String> explainNotReady(Volume volume) {
         Volume.Condition condition = volume.condition();
-        return condition.state() == Volume.State.PRESENT && condition.notice().isEmpty()
+        String node = volume.home().hostname();
+        if (!condition.notice().isEmpty()) {
+            return Optional.of(
+                    VolumeCommandText.VOLUME_NOT_READY_YET_BECAUSE.format(volume.name(), node, condition.notice()));
+        }
+        return condition.state() == Volume.State.PRESENT
                 ? Optional.empty()
-                : Optional.of("volume %s is not ready on %s yet%s: try again later"
-                        .formatted(
-                                volume.name(),
-                                volume.home().hostname(),
-                                condition.notice().isEmpty() ? "" : " (" + condition.notice() + ")"));
+                : Optional.of(VolumeCommandText.VOLUME_NOT_READY_YET.format(volume.name(), node));
     }
 
     /// Starts moving a volume off a drained node, or records why the volume cannot move. A volume with automatic
@@ -156,10 +153,8 @@ public final class Transfers {
         return VolumeDestinations.forGroup(group, "", view)
                         .filter(node -> !volume.isOwnedBy(node.id()))
                         .isPresent()
-                ? "%1$s allows no node that suits volume %2$s: allow one, or run `panal volume move %2$s NODE`"
-                        .formatted(Label.VOLUME_COPY_NODES, volume.name())
-                : "no other node suits the services of volume %s: add a node, or change their constraints"
-                        .formatted(volume.name());
+                ? VolumeCommandText.NO_ALLOWED_NODE_SUITS.format(Label.VOLUME_COPY_NODES, volume.name())
+                : VolumeCommandText.NO_OTHER_NODE_SUITS.format(volume.name());
     }
 
     /// Returns when the automatic move of a volume off its node (evacuation) may be retried after a failed or
@@ -206,8 +201,8 @@ public final class Transfers {
     private static Optional<String> checkCompanionMovesAtDrain(Volume companion, Volume volume) {
         return VolumeSettings.of(companion).movesAtDrain()
                 ? Optional.empty()
-                : Optional.of("volume %s must move together with %s, and lacks the label %s=drain"
-                        .formatted(companion.name(), volume.name(), Label.VOLUME_MOVE));
+                : Optional.of(VolumeCommandText.COMPANION_LACKS_LABEL.format(
+                        companion.name(), volume.name(), Label.VOLUME_MOVE));
     }
 
     /// Starts the same transfer for all these volumes. The caller must have validated the transfer.
@@ -228,13 +223,8 @@ public final class Transfers {
                 volume.owner().flatMap(view.nodes()::find).map(Node::storage).orElse(NodeStorage.NONE);
         return group.services().stream()
                 .flatMap(service -> Stream.concat(writtenPaths(service), volumesOnDisk(service, owner))
-                        .map(path ->
-                                "service %1$s also writes to %2$s on %3$s, which would stay behind: make it a named volume; or copy it yourself, and run `panal volume move --force %4$s NODE`"
-                                        .formatted(
-                                                service.spec().name(),
-                                                path,
-                                                volume.home().hostname(),
-                                                volume.name())))
+                        .map(path -> VolumeCommandText.BIND_WOULD_STAY.format(
+                                service.spec().name(), path, volume.home().hostname(), volume.name())))
                 .findFirst();
     }
 
@@ -349,12 +339,11 @@ public final class Transfers {
         if (cause.filter(last -> last.ending() == Volume.Ending.CANCELLED).isPresent()) {
             return Volume.Outcome.ofCancellation(transfer.id(), turn.now(), target);
         }
-        String error = "%s could not be restored with it: %s"
-                .formatted(
-                        droppedOut.map(Volume::name).orElse("another volume"),
-                        cause.filter(Volume.Outcome::isFailed)
-                                .map(Volume.Outcome::error)
-                                .orElse("try again"));
+        String error = VolumeCommandText.COMPANION_NOT_RESTORED.format(
+                droppedOut.map(Volume::name).orElse(VolumeCommandText.ANOTHER_VOLUME.format()),
+                cause.filter(Volume.Outcome::isFailed)
+                        .map(Volume.Outcome::error)
+                        .orElse(VolumeCommandText.TRY_AGAIN.format()));
         return new Volume.Outcome(transfer.id(), turn.now(), error, target);
     }
 
@@ -397,14 +386,14 @@ public final class Transfers {
     private static Optional<String> findNodeFailure(Volume volume, View view) {
         Volume.Transfer transfer = volume.transfer().orElseThrow();
         if (!isUp(Optional.of(transfer.target()), view)) {
-            return Optional.of("the target %s went down: try again when it is back, or choose another node"
-                    .formatted(VolumeWaits.hostname(transfer.target(), view)));
+            return Optional.of(
+                    VolumeCommandText.TARGET_WENT_DOWN.format(VolumeWaits.hostname(transfer.target(), view)));
         }
         return transfer.backup().isPresent()
                         || (isUp(volume.owner(), view) && volume.condition().state() == Volume.State.PRESENT)
                 ? Optional.empty()
-                : Optional.of("the source %s went down or lost volume %s: try again when it is back"
-                        .formatted(volume.home().hostname(), volume.name()));
+                : Optional.of(VolumeCommandText.SOURCE_WENT_DOWN_OR_LOST.format(
+                        volume.home().hostname(), volume.name()));
     }
 
     /// Returns an error message if a change since the start of the move would keep the volumes' services from
@@ -428,8 +417,8 @@ public final class Transfers {
                     // The viewers of this volume may not see another stack's names.
                     .map(other -> Stacks.of(other, view).equals(Stacks.of(volume, view))
                             ? "volume " + other.name()
-                            : "another stack's volume")
-                    .map(other -> "%s must now move together with %s: try again".formatted(other, volume.name()))
+                            : VolumeCommandText.HIDDEN_VOLUME.format())
+                    .map(other -> VolumeCommandText.NEW_COMPANION.format(other, volume.name()))
                     .or(() -> VolumeDestinations.validateTarget(group, target, view));
             if (reason.isPresent()) {
                 return reason;

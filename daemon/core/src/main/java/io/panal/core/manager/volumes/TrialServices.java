@@ -5,6 +5,7 @@ import io.panal.api.model.Service;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
 import io.panal.api.model.VolumeUse;
+import io.panal.api.reason.VolumeCommandText;
 import io.panal.core.access.Stacks;
 import io.panal.core.access.TrialRights;
 import io.panal.core.store.View;
@@ -134,15 +135,14 @@ public final class TrialServices {
     /// Records why the service `omitted` is left out of a test run on restored backup data: a deployer's code
     /// would reach the service `exposed`.
     private void recordOmission(Service omitted, Service exposed) {
-        gaps.add(
-                "%s did not run, because a deployer's code would reach %s: an administrator can allow that with its label %s=true"
-                        .formatted(describe(omitted), describe(exposed), Label.BACKUP_CHECK_WITH_DEPLOYERS));
+        gaps.add(VolumeCommandText.PARTNER_WOULD_BE_EXPOSED.format(
+                describe(omitted), describe(exposed), Label.BACKUP_CHECK_WITH_DEPLOYERS));
     }
 
     /// Returns the service's name for a message, or a placeholder that hides the name of another stack's service.
     private String describe(Service service) {
         return Stacks.of(service, view).equals(Stacks.of(volume, view))
                 ? service.spec().name()
-                : "another stack's service";
+                : VolumeCommandText.HIDDEN_SERVICE.format();
     }
 }

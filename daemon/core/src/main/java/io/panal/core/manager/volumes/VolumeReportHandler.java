@@ -6,6 +6,7 @@ import io.panal.api.model.Standby;
 import io.panal.api.model.Standbys;
 import io.panal.api.model.Volume;
 import io.panal.api.model.VolumeSettings;
+import io.panal.api.reason.VolumeCommandText;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.store.View;
@@ -78,7 +79,7 @@ public final class VolumeReportHandler {
                 && ahead < EPOCHS_AHEAD_MAX) {
             Volume still = volume.transfer().isEmpty()
                     ? volume
-                    : volume.withTransferEnded("another node has newer data of the volume", turn.now());
+                    : volume.withTransferEnded(VolumeCommandText.OTHER_NODE_HAS_NEWER_DATA.format(), turn.now());
             return turn.view()
                     .nodes()
                     .find(node)
