@@ -191,7 +191,7 @@ final class Overlays implements Closeable {
     }
 
     /// Returns the source address that the kernel would use for a target, without sending a packet.
-    private static Optional<InetAddress> routeSource(InetAddress target) {
+    static Optional<InetAddress> routeSource(InetAddress target) {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(target, ANY_PORT));
             return Optional.of(socket.getLocalAddress());

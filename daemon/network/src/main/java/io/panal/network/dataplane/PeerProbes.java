@@ -119,6 +119,7 @@ public final class PeerProbes {
                 around.peers().get(mtuProbeIndex % around.peers().size());
         int large = overlayMtu() - IP_AND_UDP_BYTES;
         if (large > 0
+                && hasOverlayRoute(around.self(), peer)
                 && IntStream.of(large, 1, large, 1, large)
                         .allMatch(bytes -> reachesByUdp(around.self(), peer, bytes) == (bytes == 1))) {
             return List.of(Condition.warning(
@@ -193,7 +194,20 @@ public final class PeerProbes {
     private static boolean reachesThroughOverlay(Surroundings.Peer self, Surroundings.Peer peer) {
         return (self.tunnelled().isEmpty() || peer.tunnelled().isEmpty())
                 ? isHostReachable(peer)
-                : probeTcpPort(Optional.of(self.tunnelled()), peer.tunnelled(), PORT) != Candidacy.ProbeResult.SILENT;
+                : hasOverlayRoute(self, peer)
+                        && probeTcpPort(Optional.of(self.tunnelled()), peer.tunnelled(), PORT)
+                                != Candidacy.ProbeResult.SILENT;
+    }
+
+    /// Returns whether the kernel routes a peer's ingress address into the overlay. While that network is replaced
+    /// or its interface is down, a probe would leave by the default route, to a stranger.
+    private static boolean hasOverlayRoute(Surroundings.Peer self, Surroundings.Peer peer) {
+        try {
+            return Overlays.routeSource(InetAddress.ofLiteral(peer.tunnelled()))
+                    .equals(Optional.of(InetAddress.ofLiteral(self.tunnelled())));
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
     }
 
     /// Returns whether another node responds to a direct TCP connection attempt, outside the overlay.

@@ -50,6 +50,19 @@ class PeerProbesTest {
         assertThat(checkWhileDropping(4, "numgen inc mod 1000 0")).isEmpty();
     }
 
+    @Test
+    void noProbeLeavesByTheDefaultRouteWhileTheIngressInterfaceIsDown() {
+        String script = """
+                ip link add ingress type veth peer name other; ip address add 10.0.0.1/24 dev ingress
+                ip link add out up type veth peer name in; ip link set in up
+                ip address add 192.0.2.2/24 dev out; ip route add default via 192.0.2.1
+                nft 'table ip seen { chain out { type filter hook output priority 0; oifname out counter; }; }'
+                "$@"; nft list table ip seen
+                """;
+
+        assertThat(check(script, "", 1, "10.0.0.")).contains(LOSS + "node-2", "counter packets 0 ");
+    }
+
     /// Runs one check, and returns the causes of the reported conditions.
     ///
     /// @param match the nftables expression that selects the probes to drop; each peer has its own counter
@@ -58,39 +71,47 @@ class PeerProbesTest {
                 .mapToObj(peer -> "ip daddr 127.0.0.%d tcp dport %d %s add @dropped { tcp sequence } drop;"
                         .formatted(peer, PeerProbes.PORT, match))
                 .collect(Collectors.joining());
-        return Hosts.run(
-                        "unshare",
-                        "--net",
-                        "sh",
-                        "-c",
-                        // The JVM would print a line for each of these variables.
-                        "unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; ip link set lo up && nft \"$0\" && exec \"$@\"",
-                        TABLE.formatted(rules),
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        Check.class.getName(),
-                        Integer.toString(peers))
+        return check("nft \"$0\"; exec \"$@\"", TABLE.formatted(rules), peers, "127.0.0.")
                 .lines()
                 .toList();
     }
 
-    /// Probes as many peers as the argument says, and prints the cause of each condition.
+    /// Runs a script in a new network namespace, with a table of nftables as `$0` and the check as `$@`.
+    ///
+    /// @param ingress the nodes' ingress address without its last number
+    private static String check(String script, String table, int peers, String ingress) {
+        return Hosts.run(
+                "unshare",
+                "--net",
+                "sh",
+                "-ec",
+                // The JVM would print a line for each of these variables.
+                "unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; ip link set lo up\n" + script,
+                table,
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                Check.class.getName(),
+                Integer.toString(peers),
+                ingress);
+    }
+
+    /// Probes as many peers as the first argument says, and prints the cause of each condition.
     static final class Check {
         private Check() {}
 
         static void main(String[] arguments) {
             List<Surroundings.Peer> peers = IntStream.rangeClosed(2, Integer.parseInt(arguments[0]) + 1)
-                    .mapToObj(Check::describeNode)
+                    .mapToObj(number -> describeNode(number, arguments[1]))
                     .toList();
             new PeerProbes()
-                    .check(new Surroundings(Duration.ZERO, "", 4789, describeNode(1), peers))
+                    .check(new Surroundings(Duration.ZERO, "", 4789, describeNode(1, arguments[1]), peers))
                     .forEach(condition -> IO.println(condition.cause()));
         }
 
-        private static Surroundings.Peer describeNode(int number) {
+        private static Surroundings.Peer describeNode(int number, String ingress) {
             String address = "127.0.0." + number;
-            return new Surroundings.Peer(new Id<>("node" + number), "node-" + number, address, 1, address);
+            return new Surroundings.Peer(new Id<>("node" + number), "node-" + number, address, 1, ingress + number);
         }
     }
 }
