@@ -118,7 +118,6 @@ public final class StackRemoval {
             boolean isMounted = others.removeAll(names);
             if (removed.contains(name(volume))) {
                 unpinned.remove(name(volume));
-                String location = SwarmVolumes.describeLocation(volume);
             } else if (isMounted || stack.equals(volume.labels().get(StackPlan.LABEL))) {
                 unpinned.remove(name(volume));
                 String location = SwarmVolumes.describeLocation(volume);
