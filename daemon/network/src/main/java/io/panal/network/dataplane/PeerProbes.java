@@ -199,8 +199,8 @@ public final class PeerProbes {
                                 != Candidacy.ProbeResult.SILENT;
     }
 
-    /// Returns whether the kernel routes a peer's ingress address into the overlay. While that network is replaced
-    /// or its interface is down, a probe would leave by the default route, to a stranger.
+    /// Returns whether the kernel routes a peer's ingress address into the overlay. While the ingress interface is
+    /// down, a probe would leave by the default route, to whichever host has that address there.
     private static boolean hasOverlayRoute(Surroundings.Peer self, Surroundings.Peer peer) {
         try {
             return Overlays.routeSource(InetAddress.ofLiteral(peer.tunnelled()))
