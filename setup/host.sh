@@ -130,7 +130,7 @@ panal_use_maven() {
         trap 'rm -rf "$draft"' EXIT
         trap 'exit 130' INT TERM HUP
         panal_say "fetching Maven $PANAL_MAVEN_VERSION into $maven_place"
-        cd "$draft" && mvn -B -q dependency:3.11.0:copy -DoutputDirectory=. \
+        cd "$draft" && mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -DoutputDirectory=. \
             -Dartifact="org.apache.maven:apache-maven:$PANAL_MAVEN_VERSION:tar.gz:bin" >log 2>&1 </dev/null ||
             { tail -n 5 log >&2; panal_fail "could not fetch Maven"; }
         panal_unpack_tool "$draft/apache-maven-$PANAL_MAVEN_VERSION-bin.tar.gz" "$PANAL_MAVEN_SHA256" "$maven_place"
