@@ -5,16 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests with curl where and how the dashboard is served, on a manager and a worker.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DashboardServingIT {
     private static final String MANAGER = "one";
     private static final String WORKER = "two";
@@ -43,6 +40,12 @@ class DashboardServingIT {
                 .requireSuccess();
     }
 
+    @AfterEach
+    void stopServing() {
+        Eventually.untilAsserted(() -> panal("dashboard stop").requireSuccess());
+        await(MANAGER, "page; ls /run/panal | grep -x dashboard || :", "");
+    }
+
     @AfterAll
     void removeSwarm() {
         place.close();
@@ -69,7 +72,6 @@ class DashboardServingIT {
     }
 
     @Test
-    @Order(0)
     void theGuideWorksAndItsStopLeavesNothing() throws IOException {
         Path page = Guide.page("guides/dashboard.md");
         place.runInside(MANAGER, Guide.script(Guide.read(page).lines().toList(), Path.of("/root"), line -> line))
@@ -77,11 +79,9 @@ class DashboardServingIT {
 
         await(MANAGER, "page; ls /run/panal | grep -xE 'dashboard|https' || :", "");
         assertThat(panal("dashboard status").status()).isOne();
-        panal("dashboard stop").requireSuccess();
     }
 
     @Test
-    @Order(1)
     void onlyAnAdmittedRequestStartsTheProcess() {
         assertThat(panal("dashboard serve 192.0.2.1").err()).contains("is an IP address");
         panal("dashboard serve --allow 192.0.2.0/24 " + NAME).requireSuccess();

@@ -15,16 +15,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests creating, using and removing machines with `panal machine`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MachineIT {
     private final MachineFixture place = MachineFixture.make();
 
@@ -208,24 +204,27 @@ class MachineIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE)
     void removalLeavesNothingOnTheHost() throws IOException {
-        String key = place.key();
-        String network = hex(place.network() + "0").substring(0, 6);
-        long process = place.initPid("solo");
+        try (MachineFixture own = MachineFixture.make()) {
+            own.create("solo");
+            String key = own.key();
+            String network = hex(own.network() + "0").substring(0, 6);
+            long process = own.initPid("solo");
 
-        place.machine("rm", "-y", "solo").requireSuccess();
+            own.machine("rm", "-y", "solo").requireSuccess();
 
-        Eventually.untilAsserted(() -> assertThat(Path.of("/proc/" + process)).doesNotExist());
-        Eventually.untilAsserted(
-                () -> assertThat(interfaces()).noneMatch(name -> name.startsWith("panal") && name.contains(network)));
-        assertThat(Commands.run("nft", "list", "tables").requireSuccess()).doesNotContain("panal_" + network);
-        assertThat(Files.readString(Path.of("/proc/mounts")))
-                .doesNotContain(place.storage().toString());
-        assertThat(cgroups()).noneMatch(group -> group.endsWith(key));
-        assertThat(Path.of("/run", key)).doesNotExist();
-        assertThat(place.storage().resolve("machines")).doesNotExist();
-        assertThat(place.machine("ls", "-q").requireSuccess()).isEmpty();
+            Eventually.untilAsserted(
+                    () -> assertThat(Path.of("/proc/" + process)).doesNotExist());
+            Eventually.untilAsserted(() ->
+                    assertThat(interfaces()).noneMatch(name -> name.startsWith("panal") && name.contains(network)));
+            assertThat(Commands.run("nft", "list", "tables").requireSuccess()).doesNotContain("panal_" + network);
+            assertThat(Files.readString(Path.of("/proc/mounts")))
+                    .doesNotContain(own.storage().toString());
+            assertThat(cgroups()).noneMatch(group -> group.endsWith(key));
+            assertThat(Path.of("/run", key)).doesNotExist();
+            assertThat(own.storage().resolve("machines")).doesNotExist();
+            assertThat(own.machine("ls", "-q").requireSuccess()).isEmpty();
+        }
     }
 
     private static String hex(String address) throws IOException {

@@ -18,23 +18,32 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the manual's guides on three servers as a reader would: in sequence, in a shell on `server-1`.
 ///
 /// A block that begins with `# on NAME` switches the server. `-Dpanal.rewrite=true` writes the outputs into the
 /// pages.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ManualIT {
     private static final String FIRST = "server-1";
     private static final List<String> SERVERS = List.of(FIRST, "server-2", "server-3");
+    private static final List<String> GUIDES_WITHOUT_FAULTS = List.of(
+            "start/servers.md",
+            "guides/deploy-a-stack.md",
+            "guides/rotate-a-secret.md",
+            "guides/troubleshoot.md",
+            "guides/https.md",
+            "guides/scale.md",
+            "guides/share-images.md",
+            "guides/schedule-a-job.md",
+            "guides/database.md",
+            "guides/back-up-a-volume.md",
+            "guides/environments.md",
+            "guides/change-a-database.md",
+            "guides/alerts.md",
+            "guides/servers.md");
     private static final Pattern SERVER = Pattern.compile("```sh\n# on (\\S+)\n");
     private static final Pattern TOKEN = Pattern.compile("SWMTKN\\S+");
 
@@ -84,32 +93,18 @@ class ManualIT {
         place.close();
     }
 
-    @ParameterizedTest(name = "{0}")
-    @Order(1)
-    @ValueSource(
-            strings = {
-                "start/servers.md",
-                "guides/deploy-a-stack.md",
-                "guides/rotate-a-secret.md",
-                "guides/troubleshoot.md",
-                "guides/https.md",
-                "guides/scale.md",
-                "guides/share-images.md",
-                "guides/schedule-a-job.md",
-                "guides/database.md",
-                "guides/back-up-a-volume.md",
-                "guides/environments.md",
-                "guides/change-a-database.md",
-                "guides/alerts.md",
-                "guides/servers.md"
-            })
-    void aGuideWorks(String page) throws IOException {
-        runGuide(page);
+    /// The guides build on each other, so they are one test.
+    @Test
+    void aReaderFollowsTheGuidesFromTheFirstServerToTheLastRecovery() throws IOException {
+        failOverToTheStandby();
+        for (String page : GUIDES_WITHOUT_FAULTS) {
+            runGuide(page);
+        }
+        prepareTheShopAndLoseAServer();
+        recoverFromALostNodeAndQuorum();
     }
 
-    @Test
-    @Order(2)
-    void theShopHasAProvenBackupAnAlertAndAPipelineAndSurvivesAServer() throws IOException {
+    private void prepareTheShopAndLoseAServer() throws IOException {
         messages.clear();
         runGuide("start/production.md", () -> {
             assertThatTheShopIsReady();
@@ -131,9 +126,7 @@ class ManualIT {
                 .containsPattern("shop_web \\d+/([3-9]|10)");
     }
 
-    @Test
-    @Order(0)
-    void aVolumeFailsOverToItsStandbyAndTheLastRowIsRescued() throws IOException {
+    private void failOverToTheStandby() throws IOException {
         runGuide(
                 "guides/standby.md",
                 () -> awaitFreshStandby("till_db"),
@@ -154,9 +147,7 @@ class ManualIT {
         }
     }
 
-    @Test
-    @Order(3)
-    void theSwarmRecoversFromALostNodeAndThenFromALostQuorum() throws IOException {
+    private void recoverFromALostNodeAndQuorum() throws IOException {
         place.machine("start", "server-3").requireSuccess();
         String withoutStandby = "sed '/standby:/d; /takeover:/d' /root/compose.yaml | panal stack deploy -c - shop";
         place.runInside(FIRST, withoutStandby, Duration.ofMinutes(5)).requireSuccess();

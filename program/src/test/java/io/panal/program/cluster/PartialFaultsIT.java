@@ -19,18 +19,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that a database with a standby loses no row during planned maintenance or when a disk stops accepting writes.
 /// A client continuously inserts numbered rows.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PartialFaultsIT {
     private static final String VOLUME = "shop_db";
 
@@ -62,10 +58,14 @@ class PartialFaultsIT {
         swarm = ThreeManagers.create(ImageRegistry.postgres());
         place = swarm.place();
         ThreeManagers.MACHINES.forEach(machine -> runOn(machine, "mkdir -p /srv/gate && sync -f /srv/gate"));
-        Path file = Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image()));
-        panal("stack", "deploy", "--detach=false", "-c", file.toString(), "shop");
+        deployStack();
         query("create table if not exists orders (id bigint primary key)");
         client.start();
+    }
+
+    private void deployStack() throws IOException {
+        Path file = Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image()));
+        panal("stack", "deploy", "--detach=false", "-c", file.toString(), "shop");
     }
 
     @AfterAll
@@ -86,7 +86,6 @@ class PartialFaultsIT {
     }
 
     @Test
-    @Order(1)
     void theDatabaseKeepsRunningWhileItsDaemonIsStoppedGracefully() throws IOException {
         String control = Files.readString(Path.of("..", "setup", "machine-daemon"));
         List<String> started = query("select pg_postmaster_start_time()");
@@ -106,7 +105,6 @@ class PartialFaultsIT {
     }
 
     @Test
-    @Order(2)
     void aDrainHandsTheVolumeOverWithAllRows() {
         place.docker(standby, "node", "update", "--availability", "drain", owner)
                 .requireSuccess();
@@ -117,7 +115,6 @@ class PartialFaultsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"manager", "worker"})
-    @Order(3)
     void theLastRowsAreSavedFromADiskThatGoesReadOnly(String role) {
         assumeAbortedDisksAreReadable();
         if (role.equals("worker")) {
@@ -140,7 +137,6 @@ class PartialFaultsIT {
     }
 
     @Test
-    @Order(4)
     void aReturningOwnerGetsItsVolumeBackFromAStandbyOnWhichTheServiceNeverStarted() {
         runOn(standby, "touch /srv/gate/closed");
         place.machine("kill", owner).requireSuccess();
@@ -156,7 +152,6 @@ class PartialFaultsIT {
     }
 
     @Test
-    @Order(5)
     void aLeaderWithAFrozenDiskStepsDownAndHandsItsVolumeOver() {
         String leader = ThreeManagers.MACHINES.stream()
                 .filter(machine -> swarm.status(standby, machine).equals("ReadyLeader"))
@@ -177,7 +172,6 @@ class PartialFaultsIT {
     }
 
     @Test
-    @Order(6)
     void aDatabaseThatDiesWhileContainerdHangsIsHandedOver() {
         runOn(owner, "pkill -STOP -x containerd && pkill -QUIT -ox postgres");
 
@@ -186,8 +180,7 @@ class PartialFaultsIT {
     }
 
     @Test
-    @Order(7)
-    void aVolumeWithoutAStandbyMovesOffAReadOnlyDisk() {
+    void aVolumeWithoutAStandbyMovesOffAReadOnlyDisk() throws IOException {
         assumeAbortedDisksAreReadable();
         panal("service", "update", "-d", "--mount-add", "source=shop_db,target=/var/lib/postgresql/data", VOLUME);
         Eventually.untilAsserted(
@@ -199,6 +192,10 @@ class PartialFaultsIT {
         panal("volume", "move", VOLUME, standby);
 
         assertHandedOver();
+        place.machine("kill", owner).requireSuccess();
+        place.machine("start", owner).requireSuccess();
+        ThreeManagers.MACHINES.forEach(swarm::awaitHealthy);
+        deployStack();
     }
 
     private void assumeAbortedDisksAreReadable() {

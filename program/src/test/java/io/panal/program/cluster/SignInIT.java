@@ -11,16 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /// Tests links, passkeys and sessions at the session sockets of two real managers, with a task on a worker.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SignInIT {
     private ThreeManagers swarm;
     private MachineFixture place;
@@ -38,6 +34,10 @@ class SignInIT {
         place.runInside("one", "panal dashboard serve -d panal.internal").requireSuccess();
         one = openSessionSocket("one");
         two = openSessionSocket("two");
+        // No user has a key yet, so the port for keys is closed.
+        two.signIn(panal("user add first --view shop --link").requireSuccess())
+                .send("GET /panal/session")
+                .requireJson();
     }
 
     @AfterAll
@@ -163,9 +163,7 @@ class SignInIT {
         assertThat(panal("user link guest").err()).contains("user guest expired");
     }
 
-    /// Runs last, so that the other tests have a swarm without the port for keys.
     @Test
-    @Order(Integer.MAX_VALUE)
     void aKeyMakesALinkOnlyForItsUserAndTakesTheSessionWithIt() {
         String link = place.runInside("one", """
                 set -e

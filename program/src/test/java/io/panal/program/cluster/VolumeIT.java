@@ -24,11 +24,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,7 +35,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// A client inserts rows continuously, through every node's published port.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class VolumeIT {
     private static final int PORT = 5432;
     private static final List<String> PHASES = List.of("copying", "stopping", "finishing", "committed");
@@ -175,15 +171,15 @@ class VolumeIT {
     }
 
     @Test
-    @Order(1)
     void aDrainMovesTheDatabaseWithItsVolume() {
+        awaitNodesAndVolumeReady();
         String source = owner();
 
         place.docker("one", "node", "update", "--availability", "drain", source).requireSuccess();
 
         Eventually.awaitMatch("another owner", this::owner, now -> !now.equals(source));
         assertAllRows();
-        assertThat(place.docker(source, "volume", "ls", "-q").requireSuccess()).startsWith("shop_db.moved-");
+        assertThat(place.docker(source, "volume", "ls", "-q").requireSuccess()).contains("shop_db.moved-");
         assertThat(place.docker(owner(), "volume", "prune", "--all", "--force").requireSuccess())
                 .doesNotContain("shop_db");
         place.docker("one", "node", "update", "--availability", "active", source)
@@ -206,7 +202,6 @@ class VolumeIT {
         return all.stream();
     }
 
-    @Order(2)
     @ParameterizedTest(name = "{1} of the {0} at {2}")
     @MethodSource("faults")
     void aFaultDuringAMoveLosesNoRow(String victimRole, String fault, String phase) throws Exception {
@@ -261,7 +256,6 @@ class VolumeIT {
     }
 
     @Test
-    @Order(3)
     void aBackupFromS3ReplacesALostNodeWhoseOldCopyIsSetAside() {
         awaitNodesAndVolumeReady();
         String lost = owner();
@@ -292,18 +286,34 @@ class VolumeIT {
     }
 
     @Test
-    @Order(4)
-    void aVolumeOutlivesItsStackUntilItIsRemoved() {
-        String owner = owner();
-        assertThat(place.panal("one", "volume", "rm", "shop_db").err()).contains("in use by shop_db");
+    void aVolumeOutlivesItsStackUntilItIsRemoved() throws IOException {
+        awaitNodesAndVolumeReady();
+        Path file = Files.writeString(place.storage().resolve("till.yaml"), """
+                services:
+                  db:
+                    image: %s
+                    entrypoint: [sleep, "9999"]
+                    stop_signal: SIGKILL
+                    volumes: ["db:/var/lib/postgresql/data"]
+                volumes:
+                  db:
+                    labels: {io.panal.volume.move: drain}
+                """.formatted(swarm.image()));
+        place.panal("one", "stack", "deploy", "-c", file.toString(), "till").requireSuccess();
+        String[] askOwner = {"volume", "inspect", "-f", "{{.Hostname}}", "till_db"};
+        String owner = place.panal("one", askOwner).requireSuccess();
+        assertThat(place.panal("one", "volume", "rm", "till_db").err()).contains("in use by till_db");
 
-        place.docker("one", "stack", "rm", "shop").requireSuccess();
+        place.docker("one", "stack", "rm", "till").requireSuccess();
 
         Eventually.awaitEqual(
-                "the tasks", "", () -> place.docker(owner, "ps", "-aq").requireSuccess());
-        assertThat(owner()).isEqualTo(owner);
-        place.panal("one", "volume", "rm", "shop_db").requireSuccess();
-        assertThat(place.docker(owner, "volume", "inspect", "shop_db").err()).contains("no such volume");
-        assertThat(place.panal("one", "volume", "ls", "-q").requireSuccess()).isEmpty();
+                "the tasks",
+                "",
+                () -> place.docker(owner, "ps", "-aq", "--filter", "name=till_db")
+                        .requireSuccess());
+        assertThat(place.panal("one", askOwner).requireSuccess()).isEqualTo(owner);
+        place.panal("one", "volume", "rm", "till_db").requireSuccess();
+        assertThat(place.docker(owner, "volume", "inspect", "till_db").err()).contains("no such volume");
+        assertThat(place.panal("one", "volume", "ls", "-q").requireSuccess()).isEqualTo("shop_db");
     }
 }
