@@ -45,7 +45,7 @@ final class DaemonCommand implements Subcommand.Action {
             --default-gateway-v6 string   Not supported: the default network's gateway is its bridge
             --default-ipc-mode string   Not supported: say it for a container: docker run --ipc shareable
             --default-network-opt mapmap   Options of new networks of the driver bridge
-            --default-runtime string   Runtime of containers that name none (default "crun" from 1.27 on, else "runc")
+            --default-runtime string   Runtime of containers that name none (default "crun" if it is as safe, else "runc")
             --default-shm-size bytes   Size of /dev/shm in containers (default 64MiB)
             --default-ulimit ulimit   Limits of containers that have none of their own
             --deprecated-key-path string   Ignored: Docker has removed this option

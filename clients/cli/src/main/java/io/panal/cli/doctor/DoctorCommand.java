@@ -193,8 +193,10 @@ public final class DoctorCommand implements Subcommand.Action {
             if (runtime.equals("crun")) {
                 checks.computeIfPresent(
                         HostCheck.PROGRAMS.displayName(),
-                        (_, found) -> found.stream()
-                                .filter(Predicate.not(HostChecks.checkRunc(host)::contains))
+                        (_, found) -> Stream.concat(
+                                        found.stream()
+                                                .filter(Predicate.not(HostChecks.checkRuntime(host, "runc")::contains)),
+                                        HostChecks.checkRuntime(host, "crun").stream())
                                 .toList());
             }
         }

@@ -7,11 +7,11 @@ import java.util.Locale;
 /// The comment of each constant is an entry in the manual, `docs/reference/problems.md`; links are relative to
 /// that file.
 enum HostCheck {
-    /// A required program (containerd, runc, nft, ip or rsync) is missing, or runc has a known container escape
+    /// A required program (containerd, runc, nft, ip or rsync) is missing, or the runtime has a known container escape
     /// vulnerability. The runc of Debian 12 and of Debian 13 has such vulnerabilities.
     ///
     /// Install the package that the message names. For runc, install version 1.2.8, 1.3.3, 1.4.0 or a later
-    /// version of these series, or crun 1.27 or later, before you run untrusted images.
+    /// version of these series, or crun 1.32 or later, before you run untrusted images.
     PROGRAMS,
     /// The kernel is older than Linux 5.10.
     ///

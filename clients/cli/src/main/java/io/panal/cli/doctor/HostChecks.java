@@ -1,11 +1,11 @@
 package io.panal.cli.doctor;
 
+import io.panal.api.host.RuntimeRelease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Checks a host's clock, disk and programs.
 final class HostChecks {
@@ -16,16 +16,6 @@ final class HostChecks {
     /// Maps each required host program to the Debian package that provides the program.
     private static final Map<String, String> PACKAGES_BY_PROGRAM = new TreeMap<>(
             Map.of("containerd", "containerd", "runc", "runc", "nft", "nftables", "ip", "iproute2", "rsync", "rsync"));
-
-    /// Captures the version number in the output of `runc --version`.
-    private static final Pattern RUNC_VERSION = Pattern.compile("runc version (\\S+)");
-
-    /// The container escapes in runc's advisories of 5 November 2025, fixed in 1.2.8, 1.3.3 and 1.4.0-rc.3.
-    private static final List<String> RUNC_ESCAPE_CVES = List.of("CVE-2025-31133", "CVE-2025-52565", "CVE-2025-52881");
-
-    /// A regular expression for the runc versions with known container escapes.
-    private static final String UNSAFE_RUNC =
-            "(0|1\\.[01]|1\\.2\\.[0-7]|1\\.3\\.[0-2]|1\\.4\\.0[-~]rc\\.?[12])(\\D.*)?";
 
     private HostChecks() {}
 
@@ -88,29 +78,25 @@ final class HostChecks {
                 findings.add(new Finding("the program %s is missing".formatted(program), "apt-get install " + debian));
             }
         });
-        findings.addAll(checkRunc(host));
+        findings.addAll(checkRuntime(host, "runc"));
         return findings;
     }
 
-    /// Reports a runc version with known container escapes. Distributions backport fixes, which can be detected
-    /// only if the package changelog names the CVE.
-    static List<Finding> checkRunc(InspectedHost host) {
-        String versionOutput = host.run("runc", "--version").out()
-                + host.run("/usr/sbin/runc", "--version").out();
-        Matcher version = RUNC_VERSION.matcher(versionOutput);
-        if (!version.find() || !version.group(1).matches(UNSAFE_RUNC)) {
-            return List.of();
-        }
-        String changes =
-                host.run("zcat", "/usr/share/doc/runc/changelog.Debian.gz").out();
-        List<String> unfixed =
-                RUNC_ESCAPE_CVES.stream().filter(cve -> !changes.contains(cve)).toList();
+    /// Reports the advisories of runc or crun. A distribution's fixes count only if its changelog names them.
+    static List<Finding> checkRuntime(InspectedHost host, String program) {
+        Optional<RuntimeRelease> release =
+                RuntimeRelease.parse(host.run(program, "--version").out()
+                        + host.run("/usr/sbin/" + program, "--version").out());
+        List<String> unfixed = release.map(found -> found.listUnfixed(
+                        host.run("zcat", found.changelogPath()).out()))
+                .orElse(List.of());
         return unfixed.isEmpty()
                 ? List.of()
                 : List.of(
                         new Finding(
-                                "runc %s lets a hostile image or container escape to this host (%s), unless your distribution has added the fixes without naming them"
-                                        .formatted(version.group(1), String.join(", ", unfixed)),
-                                "install runc 1.2.8, 1.3.3, 1.4.0 or a later one of these series: from your distribution, or as /usr/local/sbin/runc from runc's releases; or install crun 1.27 or later, and restart the daemon; until then, run only images that you trust"));
+                                "%s %s lets a hostile image or container escape to this host (%s), unless your distribution has added the fixes without naming them"
+                                        .formatted(
+                                                program, release.orElseThrow().version(), String.join(", ", unfixed)),
+                                "install runc 1.2.8, 1.3.3, 1.4.0 or a later one of these series: from your distribution, or as /usr/local/sbin/runc from runc's releases; or install crun 1.32 or later; then restart the daemon; until then, run only images that you trust"));
     }
 }

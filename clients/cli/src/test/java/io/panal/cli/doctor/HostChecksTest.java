@@ -105,7 +105,7 @@ class HostChecksTest {
             """)
     void aRuncWithKnownEscapesIsFound(String version, String changelog, int findings) {
         programs.put("runc", new InspectedHost.Outcome(0, "runc version %s\nspec: 1.0.2\n".formatted(version)));
-        programs.put("zcat", new InspectedHost.Outcome(0, changelog));
+        programs.put("zcat", new InspectedHost.Outcome(0, "runc (%s-1) stable\n%s".formatted(version, changelog)));
 
         assertThat(HostChecks.checkPrograms(host)).hasSize(findings);
     }

@@ -1,13 +1,9 @@
 package io.panal.containers.plan;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Adapts the OCI runtime crun as a replacement for runc. crun starts containers and health checks in about half
@@ -16,12 +12,6 @@ public final class Crun {
     /// The name of crun's executable, and the value for `--runtime`.
     static final String NAME = "crun";
 
-    /// The oldest minor version of crun 1.x without known container escapes.
-    /// `design/containers.md#starting-many-tasks` lists the advisories.
-    private static final int OLDEST_SAFE_MINOR = 27;
-
-    /// Extracts the major and minor version from the output of `crun --version`.
-    private static final Pattern VERSION = Pattern.compile("crun version ([0-9]{1,4})\\.([0-9]{1,4})");
     /// Matches crun's error for a command that does not exist, and captures the command.
     private static final Pattern MISSING_EXECUTABLE_PATTERN =
             Pattern.compile("executable file `(.*)` not found( in \\$PATH)?: No such file or directory");
@@ -38,22 +28,6 @@ public final class Crun {
             """;
 
     private Crun() {}
-
-    /// Returns whether the crun at `path` is version 1.27 or a later 1.x, which has no known container escapes.
-    static boolean hasSafeVersion(String path) {
-        try (InputStream out = new ProcessBuilder(path, "--version")
-                .redirectErrorStream(true)
-                .start()
-                .getInputStream()) {
-            Matcher version = VERSION.matcher(new String(out.readAllBytes(), UTF_8));
-            // A later major version may have dropped cgroup v1.
-            return version.lookingAt()
-                    && version.group(1).equals("1")
-                    && Integer.parseInt(version.group(2)) >= OLDEST_SAFE_MINOR;
-        } catch (IOException _) {
-            return false;
-        }
-    }
 
     /// Returns the executable that the shim calls for a runtime. crun rejects a host with both cgroup v1 and v2,
     /// so there a generated script hides v2.

@@ -29,12 +29,12 @@ public record Runtimes(Map<String, String> configured, String defaultName) {
         configured = Map.copyOf(configured);
     }
 
-    /// Returns the default runtime for a configuration that names none: crun if the installed version has no known
-    /// container escapes, otherwise runc.
+    /// Returns the default runtime for a configuration that names none.
     public static String chooseDefault(Map<String, String> configured) {
+        Optional<String> runc = Optional.ofNullable(configured.get(RUNC)).or(() -> findOnPath(RUNC));
         return new Runtimes(configured, RUNC)
                 .find(Crun.NAME)
-                .filter(crun -> Crun.hasSafeVersion(crun.path()))
+                .filter(crun -> InstalledRuntimes.prefersCrun(crun.path(), runc.orElse(RUNC)))
                 .map(_ -> Crun.NAME)
                 .orElse(RUNC);
     }

@@ -22,7 +22,7 @@ public final class Keys {
             debug* | SWITCH | Log what only developers need, as log-level debug does
             default-address-pools/default-address-pool | POOLS | Subnets that networks of this host are given when nobody names one
             default-network-opts/default-network-opt | DRIVER_OPTIONS | Options of new networks of the driver bridge
-            default-runtime | TEXT | Runtime of containers that name none (default "crun" from 1.27 on, else "runc")
+            default-runtime | TEXT | Runtime of containers that name none (default "crun" if it is as safe, else "runc")
             default-shm-size | SIZE | Size of /dev/shm in containers (default 64MiB)
             default-ulimits/default-ulimit | ULIMITS | Limits of containers that have none of their own
             dns | LIST | Name servers of containers, in place of the host's

@@ -38,13 +38,29 @@ class CrunTest extends SharedEngineFixture {
         assertThat(host.docker.run("rm", "-f", "own").code()).isZero();
     }
 
-    @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource({"1.8.1, runc", "1.26, runc", "1.27, crun", "1.29.1, crun", "UNKNOWN, runc"})
-    void onlyAVersionWithoutKnownEscapesIsTheDefault(String version, String chosen, @TempDir Path place)
+    @ParameterizedTest(name = "crun {0} beside runc {1}: {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            1.8.1   | 1.1.5 | runc
+            1.26    | 1.1.5 | runc
+            1.27    | 1.1.5 | crun
+            1.31    | 1.1.5 | crun
+            1.27    | 1.3.3 | runc
+            1.31    | 1.3.3 | runc
+            1.32    | 1.3.3 | crun
+            1.100   | 1.3.3 | crun
+            2.0     | 1.1.5 | runc
+            UNKNOWN | 1.1.5 | runc
+            """)
+    void crunIsTheDefaultWhereItIsAtLeastAsSafe(String crun, String runc, String chosen, @TempDir Path place)
             throws IOException {
-        Path program = Files.writeString(place.resolve("crun"), "#!/bin/sh\necho crun version " + version);
-        assertThat(program.toFile().setExecutable(true)).isTrue();
+        var programs = Map.of("crun", writeRuntime(place, "crun", crun), "runc", writeRuntime(place, "runc", runc));
 
-        assertThat(Runtimes.chooseDefault(Map.of("crun", program.toString()))).isEqualTo(chosen);
+        assertThat(Runtimes.chooseDefault(programs)).isEqualTo(chosen);
+    }
+
+    private static String writeRuntime(Path place, String name, String version) throws IOException {
+        Path program = Files.writeString(place.resolve(name), "#!/bin/sh\necho %s version %s".formatted(name, version));
+        assertThat(program.toFile().setExecutable(true)).isTrue();
+        return program.toString();
     }
 }
