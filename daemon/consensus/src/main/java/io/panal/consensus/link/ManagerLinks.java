@@ -12,6 +12,7 @@ import io.panal.consensus.log.MemberSet;
 import io.panal.kernel.time.Deadline;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
@@ -85,7 +86,9 @@ public final class ManagerLinks implements AutoCloseable {
         try {
             return LinkClient.decodeForwardResponse(call(leader, LinkProtocol.FORWARD, request, timeout));
         } catch (IOException e) {
-            if (Status.fromThrowable(e).getCode() == Status.Code.FAILED_PRECONDITION) {
+            Status status = Status.fromThrowable(e);
+            // The connection can end after the check above. If the next one is refused, nothing was sent.
+            if (status.getCode() == Status.Code.FAILED_PRECONDITION || status.getCause() instanceof ConnectException) {
                 return Optional.empty();
             }
             throw e;

@@ -767,6 +767,11 @@ class LinkTest {
         closeables.add(calls);
         assertThat(forwardWithRetry(calls, firstManager.address())).isPresent();
         firstManager.consensus.close();
+        try {
+            var _ = calls.forward(firstManager.address(), bytes("q"), TIMEOUT);
+        } catch (IOException sentOnTheOldConnection) {
+            assertThat(sentOnTheOldConnection).hasMessageNotContaining("Connection refused");
+        }
         for (int i = 0; i < 8; i++) {
             assertThat(calls.forward(firstManager.address(), bytes("q"), TIMEOUT))
                     .isEmpty();
