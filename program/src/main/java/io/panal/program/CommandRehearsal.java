@@ -27,6 +27,8 @@ public final class CommandRehearsal {
             return;
         }
         List<Subcommand> commands = mode.equals("client") ? ClientMain.commands() : Main.commands();
+        // Each command reads the environment, but the rehearsed ones are given theirs.
+        var _ = System.getenv();
         CommandWarmUp.run(commands);
         if (mode.equals("tls")) {
             CommandWarmUp.runOverTls(Path.of(args[1]));

@@ -4,6 +4,7 @@ import io.panal.api.model.Label;
 import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Subcommand;
 import io.panal.images.archive.ContextListing;
+import io.panal.kernel.crypto.OpenSslClient;
 import io.panal.machines.tls.RehearsalServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,6 +12,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
@@ -22,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import jdk.net.ExtendedSocketOptions;
 
 /// Runs frequent commands once against a fake daemon, so that the JVM's class cache contains the classes involved.
 /// The results are discarded.
@@ -158,6 +164,10 @@ public final class CommandWarmUp {
     ///
     /// @param certificates a machine's certificate directory
     public static void runOverTls(Path certificates) throws IOException {
+        if (OpenSslClient.isInstalled()) {
+            beginHandshake(certificates);
+            return;
+        }
         try (var server = RehearsalServer.start(certificates, CommandWarmUp::serveRequests)) {
             var variables = Map.of(
                     "DOCKER_HOST",
@@ -169,6 +179,25 @@ public final class CommandWarmUp {
             var out = new PrintStream(new ByteArrayOutputStream(), false, StandardCharsets.UTF_8);
             new Cli(List.of())
                     .run(List.of("node", "ls"), variables, new Streams(InputStream.nullInputStream(), out, out, false));
+        }
+    }
+
+    /// Begins a handshake with a server that ends it. A real one would fill the cache with the JDK's TLS, which
+    /// every command would then load.
+    private static void beginHandshake(Path certificates) throws IOException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try (var server = new ServerSocket(0, 1, loopback);
+                var plain = new Socket()) {
+            plain.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 10);
+            plain.connect(new InetSocketAddress(loopback, server.getLocalPort()), 30_000);
+            try (Socket accepted = server.accept()) {
+                accepted.shutdownOutput();
+                var _ = new OpenSslClient(
+                                certificates.resolve("ca.pem"),
+                                certificates.resolve("cert.pem"),
+                                certificates.resolve("key.pem"))
+                        .connect(plain, loopback.getHostAddress());
+            }
         }
     }
 

@@ -2,10 +2,9 @@
 /// of the host's OpenSSL.
 ///
 /// The JDK's implementations are slow without the C2 JIT compiler. Start reading at [OpenSsl#use]. [MutualTls]
-/// opens the connections that transfer images and volumes.
+/// opens the connections that transfer images and volumes, and [OpenSslClient] those of the command line.
 ///
-/// **Invariant:** all code obtains ciphers and digests through the JDK's API; a host without OpenSSL 3 uses the
-/// JDK's implementations.
+/// **Invariant:** a host without OpenSSL 3 uses the JDK's implementations, with the same results.
 @NullMarked
 package io.panal.kernel.crypto;
 

@@ -1,5 +1,6 @@
 package io.panal.cli.machine;
 
+import io.panal.api.Hashes;
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session.Streams;
 import io.panal.kernel.crypto.OpenSsl;
@@ -43,9 +44,9 @@ public final class MachineRehearsal {
             }
             MachineWarmUp.run(directory);
             io.panal.cli.CommandWarmUp.runOverTls(directory);
-            // A large upload encrypts with OpenSSL.
+            // A large upload is hashed by OpenSSL.
             if (OpenSsl.use()) {
-                io.panal.cli.CommandWarmUp.runOverTls(directory);
+                byte[] _ = Hashes.sha256().digest(new byte[1]);
             }
         } finally {
             for (Path file : Directories.list(directory)) {

@@ -1,7 +1,8 @@
 package io.panal.client.engine;
 
 import io.panal.kernel.crypto.ColdStartHandshake;
-import io.panal.kernel.crypto.OpenSsl;
+import io.panal.kernel.crypto.OpenSslClient;
+import io.panal.kernel.crypto.OpenSslConnection;
 import io.panal.kernel.system.HostAddresses;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -24,6 +25,7 @@ import java.security.cert.CertPathValidatorException;
 import java.security.cert.PKIXReason;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLException;
 import jdk.net.ExtendedSocketOptions;
 
@@ -41,11 +43,8 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing, Cl
     }
 
     /// Connects to a daemon with a cipher that is fast without the C2 JIT compiler, where the JDK's AES-GCM is
-    /// slower than many networks: OpenSSL's AES-GCM, or else the JDK's ChaCha20.
+    /// slower than many networks: any of OpenSSL's, or else the JDK's ChaCha20.
     static EngineStreams openForBulk(DaemonAddress endpoint) throws IOException {
-        if (OpenSsl.use()) {
-            return open(endpoint);
-        }
         try {
             // A server chooses by its own order, so the client must offer nothing else.
             return open(endpoint, List.of("TLS_CHACHA20_POLY1305_SHA256"));
@@ -129,11 +128,47 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing, Cl
 
     private static EngineStreams connectTcp(
             DaemonAddress.Transport.Tcp tcp, DaemonAddress endpoint, List<String> ciphers) throws IOException {
+        Optional<DaemonAddress.Tls> tls = endpoint.tls();
+        if (tls.isEmpty()) {
+            return ofSocket(connectPlain(tcp));
+        }
+        Optional<EngineStreams> quick = connectByOpenSsl(tcp, tls.get());
+        if (quick.isPresent()) {
+            return quick.get();
+        }
+        ColdStartHandshake.prepare();
+        Socket plain = connectPlain(tcp);
+        try {
+            return ofSocket(TlsSockets.handshake(plain, tcp, tls.get(), ciphers));
+        } catch (IOException refused) {
+            plain.close();
+            throw refused;
+        }
+    }
+
+    /// Returns empty if this host lacks OpenSSL, or if it refuses the files or the server. The JDK then connects, or
+    /// names the cause as docker does.
+    private static Optional<EngineStreams> connectByOpenSsl(DaemonAddress.Transport.Tcp tcp, DaemonAddress.Tls tls)
+            throws IOException {
+        if (!tls.verify() || !OpenSslClient.isInstalled()) {
+            return Optional.empty();
+        }
+        Socket plain = connectPlain(tcp);
+        Optional<OpenSslConnection> opened =
+                new OpenSslClient(tls.ca(), tls.certificate(), tls.key()).connect(plain, tcp.host());
+        if (opened.isEmpty()) {
+            plain.close();
+        }
+        return opened.map(connection -> new EngineStreams(
+                new BufferedInputStream(connection.input(), 16_384),
+                connection.output(),
+                connection,
+                connection::shutdownOutput));
+    }
+
+    private static Socket connectPlain(DaemonAddress.Transport.Tcp tcp) throws IOException {
         Socket socket = new Socket();
         try {
-            if (endpoint.tls().isPresent()) {
-                ColdStartHandshake.prepare();
-            }
             socket.setTcpNoDelay(true);
             // A manager that loses its power sends nothing, so a quiet stream would wait for ever.
             socket.setKeepAlive(true);
@@ -142,13 +177,14 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing, Cl
                     .setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, 6);
             socket.connect(new InetSocketAddress(HostAddresses.resolve(tcp.host()), tcp.port()), (int)
                     CONNECT_TIMEOUT.toMillis());
-            if (endpoint.tls().isPresent()) {
-                socket = TlsSockets.handshake(socket, tcp, endpoint.tls().get(), ciphers);
-            }
+            return socket;
         } catch (IOException unreachable) {
             socket.close();
             throw unreachable;
         }
+    }
+
+    private static EngineStreams ofSocket(Socket socket) throws IOException {
         return new EngineStreams(
                 new BufferedInputStream(socket.getInputStream(), 16_384),
                 socket.getOutputStream(),

@@ -1,6 +1,7 @@
 package io.panal.client.engine;
 
 import io.panal.api.codec.Release;
+import io.panal.kernel.crypto.OpenSslConnection;
 import io.panal.kernel.system.BlockOutput;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -113,7 +114,7 @@ public final class HttpConnection implements EngineTransport {
     /// login.
     @Override
     public Response upload(String path, String headers, RequestBody body) throws IOException {
-        if (body.estimatedBytes() >= BULK_BYTES_MIN && endpoint.tls().isPresent()) {
+        if (body.estimatedBytes() >= BULK_BYTES_MIN && endpoint.tls().isPresent() && !usesOpenSsl()) {
             close();
             wire = EngineStreams.openForBulk(endpoint);
         } else if (wire != null) {
@@ -125,6 +126,10 @@ public final class HttpConnection implements EngineTransport {
             }
         }
         return uploadOnce(path, headers, body);
+    }
+
+    private boolean usesOpenSsl() {
+        return wire != null && wire.closing() instanceof OpenSslConnection;
     }
 
     /// Posts a body in chunks, and closes the connection after a failure or a refusal, because the daemon may not
