@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -91,6 +92,29 @@ class StackBuildsIT {
             String describe = DESCRIBE.formatted(name + "-" + name);
             assertThat(run(name, describe)).contains(name).isEqualTo(run(name, DOCKER + describe));
         }
+    }
+
+    @Test
+    void servicesWithTheSameBuildShareItAndAreListedByName() {
+        writeServices(
+                "many",
+                IntStream.rangeClosed(1, 9)
+                        .mapToObj(number ->
+                                "s%1$d: {<<: *s, build: ., image: many, command: [sh, -c, 'echo I am %1$d; sleep 1000']}\n"
+                                        .formatted(number))
+                        .collect(Collectors.joining()));
+        write("many", "Dockerfile", "FROM busybox\nCOPY page /");
+        write("many", "page", "page");
+
+        assertThat(run("many", "panal stack deploy")).containsOnlyOnce("Building image");
+
+        assertThat(readInTask("many_s1", "/page")).isEqualTo("page");
+        String tasks = "stack ps --format '{{.Name}} {{.Node}}' many";
+        assertThat(run("many", "panal " + tasks)).contains("many_s9.1 one").isEqualTo(run("many", "docker " + tasks));
+        assertThat(run("many", "panal stack logs --no-task-ids").lines())
+                .hasSize(9)
+                .allMatch(line -> line.matches("many_s(\\d)\\.1@one +\\| I am \\1"));
+        run("many", "panal stack rm many");
     }
 
     @Test

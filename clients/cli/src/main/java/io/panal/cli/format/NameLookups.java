@@ -5,13 +5,22 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.view.NodeView;
+import io.panal.client.view.TaskView;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Resolves node and service IDs to names, caching each result. An ID stays unchanged if there is no name, or with
 /// `--no-resolve`.
 public final class NameLookups {
+    /// The number of objects up to which each is fetched by itself, as docker does.
+    private static final int SINGLE_REQUESTS_MAX = 8;
+    /// Keeps a list request's URL short.
+    private static final int IDS_PER_REQUEST = 100;
+
     private final EngineClient engine;
     /// Controls whether IDs are resolved to names; false for `--no-resolve`.
     private final boolean isEnabled;
@@ -26,6 +35,42 @@ public final class NameLookups {
         this.isEnabled = isEnabled;
     }
 
+    /// Looks up the services and nodes of many tasks in few requests.
+    public void prefetch(List<TaskView> tasks) throws IOException {
+        for (NodeView service : listMany(Operation.SERVICE_LIST, tasks.stream().map(TaskView::serviceId))) {
+            cache.put("service " + service.id(), service.name());
+        }
+        for (NodeView node : listMany(Operation.NODE_LIST, tasks.stream().map(TaskView::nodeId))) {
+            cache.put("node " + node.id(), nameOf(node, node.id()));
+        }
+    }
+
+    /// Returns the objects with these IDs; none if they are few, or if the daemon refuses the list.
+    private List<NodeView> listMany(Operation list, Stream<String> ids) throws IOException {
+        List<String> distinct = ids.filter(id -> !id.isEmpty()).distinct().toList();
+        List<NodeView> found = new ArrayList<>();
+        if (!isEnabled || distinct.size() <= SINGLE_REQUESTS_MAX) {
+            return found;
+        }
+        try {
+            for (int from = 0; from < distinct.size(); from += IDS_PER_REQUEST) {
+                List<String> some = distinct.subList(from, Math.min(distinct.size(), from + IDS_PER_REQUEST));
+                engine.list(RequestPath.of(list).filters(Map.of("id", some)))
+                        .forEach(object -> found.add(new NodeView(object)));
+            }
+        } catch (RefusedException refused) {
+            if (refused.status() >= 500) {
+                throw refused;
+            }
+        }
+        return found;
+    }
+
+    private static String nameOf(NodeView node, String id) {
+        String name = node.name().isEmpty() ? node.hostname() : node.name();
+        return name.isEmpty() ? id : name;
+    }
+
     /// Returns a node's name, or else the hostname, or else the ID.
     public String node(String id) throws IOException {
         if (!isEnabled || id.isEmpty()) {
@@ -33,10 +78,7 @@ public final class NameLookups {
         }
         String name = cache.get("node " + id);
         if (name == null) {
-            NodeView node = fetchOrEmpty(RequestPath.of(Operation.NODE_INSPECT, id));
-            name = node.name();
-            name = name.isEmpty() ? node.hostname() : name;
-            name = name.isEmpty() ? id : name;
+            name = nameOf(fetchOrEmpty(RequestPath.of(Operation.NODE_INSPECT, id)), id);
             cache.put("node " + id, name);
         }
         return name;

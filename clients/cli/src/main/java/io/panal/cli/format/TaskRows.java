@@ -52,6 +52,7 @@ public final class TaskRows {
             throws CommandFailure, IOException {
         boolean quiet = arguments.isOn("quiet");
         var names = new NameLookups(session.engine(), !arguments.isOn("no-resolve"));
+        names.prefetch(tasks);
         Map<String, String> taskNames = new HashMap<>();
         for (TaskView task : tasks) {
             taskNames.put(task.id(), name(task, names));

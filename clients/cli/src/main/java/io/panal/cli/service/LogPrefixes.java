@@ -12,6 +12,7 @@ import io.panal.client.text.Text;
 import io.panal.client.view.TaskView;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// Prefixes each log line with the originating task and node, such as `web.1.lru3iqjhxemd@node`.
@@ -26,6 +27,7 @@ public final class LogPrefixes {
     /// Caches the prefixes by a line's details, which all lines of a task have in common.
     private final Map<String, String> prefixes = new HashMap<>();
 
+    private final Map<String, Long> slots = new HashMap<>();
     private final boolean hasTimestamps;
     /// The name to print for a service that no longer exists; empty to look up names from the daemon.
     private String removedService = "";
@@ -39,6 +41,12 @@ public final class LogPrefixes {
         this.slotDigits = slotDigits;
         this.hasTimestamps = arguments.isOn("timestamps");
         this.names = new NameLookups(session.engine(), !arguments.isOn("no-resolve"));
+    }
+
+    /// Prepares the prefixes of many tasks in few requests.
+    public void prefetch(List<TaskView> tasks) throws IOException {
+        names.prefetch(tasks);
+        tasks.forEach(task -> slots.put(task.id(), task.slot()));
     }
 
     /// Sets the service name to print, for a removed service whose name cannot be looked up.
@@ -80,7 +88,7 @@ public final class LogPrefixes {
     private String origin(String node, String service, String task) throws CommandFailure, IOException {
         String nodeName = names.node(node);
         String serviceName = removedService.isEmpty() ? names.service(service) : removedService;
-        String slot = fetchSlot(task);
+        String slot = slots.containsKey(task) ? String.valueOf(slots.get(task)) : fetchSlot(task);
         String shownTask = arguments.isOn("no-trunc") ? task : Text.shortId(task);
         String id = arguments.isOn("no-task-ids") ? "" : "." + shownTask;
         int padding = Math.max(0, slotDigits - slot.length());

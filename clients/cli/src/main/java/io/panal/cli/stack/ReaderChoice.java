@@ -70,12 +70,14 @@ record ReaderChoice(Request request, FileSource disk, Session session, Set<Strin
     /// @param hasSwarm whether to consult the running stack; false to only warn
     /// @throws CommandFailure if the user must choose with `--read-as`
     ReadResult.Read choose(ReadResult.Read compose, boolean hasSwarm) throws CommandFailure, IOException {
-        if (read(EnumSet.allOf(DockerRule.class))
-                .filter(docker -> Projects.differingKeys(compose.project(), docker.project())
-                        .isEmpty())
-                .isPresent()) {
+        if (isReadAlike(compose, EnumSet.allOf(DockerRule.class))) {
             return compose;
         }
+        // Most projects differ only by their `.env`, and each rule that is tested reads the files again.
+        Set<DockerRule> dotEnv = EnumSet.of(DockerRule.NO_DOT_ENV);
+        Set<DockerRule> tested = isReadAlike(compose, EnumSet.complementOf(EnumSet.copyOf(dotEnv)))
+                ? dotEnv
+                : EnumSet.allOf(DockerRule.class);
         Set<SpecValue> running = hasSwarm ? runningValues(compose) : Set.of();
         boolean mayBeForDocker = Projects.mayDockerAccept(
                 request,
@@ -84,7 +86,7 @@ record ReaderChoice(Request request, FileSource disk, Session session, Set<Strin
         ReadResult.Read chosen = compose;
         Set<DockerRule> rules = EnumSet.noneOf(DockerRule.class);
         List<String> conflicts = new ArrayList<>();
-        for (DockerRule rule : DockerRule.values()) {
+        for (DockerRule rule : tested) {
             Set<DockerRule> candidate = EnumSet.of(rule);
             candidate.addAll(rules);
             ReadResult.Read docker = read(candidate).orElse(chosen);
@@ -122,6 +124,13 @@ record ReaderChoice(Request request, FileSource disk, Session session, Set<Strin
             throw CommandFailure.because(String.join("\n", conflicts) + "\n" + CHOOSE);
         }
         return chosen;
+    }
+
+    private boolean isReadAlike(ReadResult.Read compose, Set<DockerRule> rules) {
+        return read(rules)
+                .filter(docker -> Projects.differingKeys(compose.project(), docker.project())
+                        .isEmpty())
+                .isPresent();
     }
 
     /// Returns whether the user must state with `--read-as` if the files are interpreted as by `docker compose` or

@@ -57,11 +57,19 @@ final class StackImages {
     static StackImages check(StackPlan plan, Arguments arguments, Session session) throws CommandFailure {
         var images = new StackImages(plan, arguments, session);
         for (ImageBuild build : plan.builds()) {
-            if (attempt(build, () -> images.isDue(build))) {
+            if (build.equals(images.findLastSame(build)) && attempt(build, () -> images.isDue(build))) {
                 images.inputs.put(build, attempt(build, () -> images.check(build)));
             }
         }
         return images;
+    }
+
+    /// Returns the one build that stands for all that are the same, as those of services that share a YAML anchor.
+    private ImageBuild findLastSame(ImageBuild build) {
+        return plan.builds().reversed().stream()
+                .filter(build::isSameAs)
+                .findFirst()
+                .orElseThrow();
     }
 
     private JsonObject check(ImageBuild build) throws CommandFailure, IOException {
@@ -207,6 +215,7 @@ final class StackImages {
         ImageBuild base = plan.builds().stream()
                 .filter(other -> other.service().equals(service))
                 .findFirst()
+                .map(this::findLastSame)
                 .orElseThrow(() -> new IOException(
                         "it needs the image of service %s, which this deployment does not build".formatted(service)));
         return inputs.containsKey(base) ? build(base).reference() : base.image();

@@ -8,12 +8,13 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.project.StackNames;
 import io.panal.cli.service.LogPrefixes;
 import io.panal.cli.service.ServiceLogs;
+import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.progress.FrameReader;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.stack.StackPaths;
 import io.panal.client.view.ServiceView;
-import io.panal.kernel.crypto.OpenSsl;
+import io.panal.client.view.TaskView;
 import io.panal.kernel.system.CommandThreads;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,12 +49,7 @@ final class StackLogs implements Subcommand.Action {
         if (services.isEmpty()) {
             throw CommandFailure.because("nothing found in stack: " + stack);
         }
-        boolean hasFewLines = arguments.text("tail").matches("[0-9]{1,4}");
-        if (!hasFewLines && session.endpoint().tls().isPresent()) {
-            // The JDK decrypts slowly without its C2 JIT compiler, but loading OpenSSL takes time too.
-            boolean _ = OpenSsl.use();
-        }
-        List<InputStream> streams = new ArrayList<>();
+        List<ParallelRequests.EngineCall<InputStream>> openings = new ArrayList<>();
         long replicas = 1;
         for (ServiceView service : services) {
             if (service.spec().containerSpec().hasTty()) {
@@ -67,9 +63,14 @@ final class StackLogs implements Subcommand.Action {
                             RequestPath.of(Operation.SERVICE_LOGS, service.id()), arguments)
                     .with("details", 1)
                     .with("timestamps", 1);
-            streams.add(session.engine().stream(query));
+            openings.add(engine -> engine.stream(query));
         }
+        List<InputStream> streams = session.requests().runAll(openings);
         var lines = new LogPrefixes(session, arguments, Long.toString(replicas).length());
+        if (!arguments.isOn("raw")) {
+            lines.prefetch(TaskView.listOf(
+                    session.engine().list(StackPaths.listInStack(Operation.TASK_LIST, stack, Map.of()))));
+        }
         var printer = new Printer(
                 session, lines, arguments.isOn("raw"), arguments.isOn("timestamps"), arguments.isOn("details"));
         try {

@@ -34,6 +34,8 @@ record CurrentStack(
     /// The key of the label that names the stack to which an object belongs.
     static final String LABEL = "com.docker.stack.namespace";
 
+    private static final int SINGLE_REQUESTS_MAX = 20;
+
     /// Fetches a stack's existing services, networks, secrets and configs, and the external objects that the
     /// target uses.
     static CurrentStack read(ParallelRequests requests, TargetStack target) throws IOException {
@@ -49,8 +51,10 @@ record CurrentStack(
         for (String network : nodeLocalNetworks(target)) {
             others.add(new Named(ObjectKind.NETWORK, network));
         }
+        Map<ObjectKind, Map<String, JsonObject>> listed = listManyExternalFiles(requests, target);
         for (Named other : others) {
-            works.add(engine -> find(engine, other.kind(), other.name()));
+            JsonObject known = listed.getOrDefault(other.kind(), Map.of()).get(other.name());
+            works.add(engine -> known == null ? find(engine, other.kind(), other.name()) : List.of(known));
         }
         List<List<JsonObject>> found = requests.runAll(works);
         Map<String, ServiceView> services = new TreeMap<>();
@@ -79,6 +83,22 @@ record CurrentStack(
             at++;
         }
         return new CurrentStack(parts, services, outside, variables);
+    }
+
+    /// Returns all secrets, or all configs, by name, if the target uses too many external ones to fetch each.
+    private static Map<ObjectKind, Map<String, JsonObject>> listManyExternalFiles(
+            ParallelRequests requests, TargetStack target) throws IOException {
+        Map<ObjectKind, Map<String, JsonObject>> listed = new EnumMap<>(ObjectKind.class);
+        for (ObjectKind kind : List.of(ObjectKind.SECRET, ObjectKind.CONFIG)) {
+            if (target.outside().stream().filter(other -> other.kind() == kind).count() > SINGLE_REQUESTS_MAX) {
+                ParallelRequests.EngineCall<List<JsonObject>> list =
+                        engine -> engine.list(RequestPath.of(Verb.LIST.of(kind.word())));
+                Map<String, JsonObject> named = new HashMap<>();
+                requests.runAll(List.of(list)).getFirst().forEach(object -> named.put(kind.nameOf(object), object));
+                listed.put(kind, named);
+            }
+        }
+        return listed;
     }
 
     /// Returns the stack's existing networks, secrets or configs, by name.

@@ -67,6 +67,22 @@ public record ImageBuild(
         return parameter("service").getFirst();
     }
 
+    /// Returns whether another service's build makes the same image from the same inputs.
+    public boolean isSameAs(ImageBuild other) {
+        return image.equals(other.image) && withoutService().equals(other.withoutService());
+    }
+
+    private List<Object> withoutService() {
+        return List.of(
+                context,
+                dockerfile,
+                inline,
+                extras,
+                parameters.stream()
+                        .filter(parameter -> !parameter.getKey().equals("service"))
+                        .toList());
+    }
+
     /// Returns whether the build context is a URL that the daemon fetches, rather than a local directory.
     public boolean isRemote() {
         return !context.startsWith("/");
