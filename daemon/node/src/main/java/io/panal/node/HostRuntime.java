@@ -14,7 +14,7 @@ import io.panal.node.configuration.ReloadableSettings;
 import io.panal.node.engine.system.BuildFacts;
 import io.panal.node.engine.system.EngineFacts;
 import io.panal.node.host.HostResolvers;
-import io.panal.node.work.TaskExecutor;
+import io.panal.node.work.ExistingTasks;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -77,7 +77,7 @@ record HostRuntime(
     void removeSwarm(LocalNetworks networks) throws IOException {
         boolean _ = SingleUseThread.run(() -> {
             try {
-                TaskExecutor.removeAll(containers);
+                ExistingTasks.removeAll(containers);
             } finally {
                 dataplane.clear();
                 networks.retainTasks(_ -> false);

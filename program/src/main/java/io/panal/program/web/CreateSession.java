@@ -38,7 +38,7 @@ record CreateSession(Playground playground) implements Subcommand.Action {
         boolean isQuiet = arguments.isOn("quiet");
         PlaySession created = playground.add(arguments.text("name", ""));
         try {
-            created.setUp(template);
+            created.setup().setUp(template);
             created.await(note -> {
                 if (!isQuiet) {
                     session.err().println(note);

@@ -56,7 +56,7 @@ class LessonIT {
             PlaySession session = playground.add("lessons");
             try {
                 LessonCourse first = courses.course(LESSONS.getFirst()).orElseThrow();
-                session.setUp(playground.templates().requireByName(first.template()));
+                session.setup().setUp(playground.templates().requireByName(first.template()));
                 session.await(_ -> {});
                 for (String lesson : LESSONS) {
                     runLesson(courses.course(lesson).orElseThrow(), session);

@@ -29,10 +29,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 
-/// Controls one playground session: creates and removes the machines, injects faults, and tracks the lesson
-/// progress.
+/// Controls one playground session: shows, switches and removes its machines, and keeps its record.
 public final class PlaySession {
     private static final Logger LOG = System.getLogger(PlaySession.class.getName());
 
@@ -45,8 +43,6 @@ public final class PlaySession {
     private final Machines machines;
     /// The session's limits on machine count, resources and lifetime.
     private final SessionLimits limits;
-    /// Runs once the session's subnet exists, so that the registry mirror can listen there.
-    private final Consumer<MachineSubnet> onNetworkReady;
     /// Polls and caches the machines' swarm roles and published ports.
     private final SwarmObserver observer;
     /// Sends Engine API requests to the daemons in this session's machines.
@@ -56,7 +52,9 @@ public final class PlaySession {
     /// Reports each machine's power state and resource usage.
     private final MachineStates states;
     /// Runs long actions, such as creating machines, one at a time in the background.
-    private final SessionOperationRunner operations = new SessionOperationRunner();
+    private final SessionOperationRunner operations;
+
+    private final SessionSetup setup;
     /// Serializes concurrent attempts to delete this playground session.
     private final ReentrantLock closeLock = new ReentrantLock();
     /// The playground session's persistent data: key, expiry, injected faults and lesson progress.
@@ -71,7 +69,8 @@ public final class PlaySession {
             Machines machines,
             SessionLimits limits,
             Consumer<MachineSubnet> onNetworkReady) {
-        this.onNetworkReady = onNetworkReady;
+        this.setup = new SessionSetup(this, sessions, machines, limits, onNetworkReady);
+        this.operations = setup.operations();
         this.sessions = sessions;
         this.record = record;
         this.machines = machines;
@@ -99,6 +98,10 @@ public final class PlaySession {
     /// Returns the client for the daemons in this session's machines.
     public MachineEngines engines() {
         return engines;
+    }
+
+    public SessionSetup setup() {
+        return setup;
     }
 
     /// Returns the faults of this session's machines.
@@ -169,7 +172,7 @@ public final class PlaySession {
     ///
     /// @throws HttpRefusal 409 if no manager responds
     public MachineName manager() throws IOException {
-        return findManager(states.running()).orElseThrow(() -> new HttpRefusal(409, NodeText.NO_MANAGER.format()));
+        return findManager().orElseThrow(() -> new HttpRefusal(409, NodeText.NO_MANAGER.format()));
     }
 
     /// Returns the daemon addresses to try for the shown swarm's state: its running managers except the unplugged
@@ -198,6 +201,10 @@ public final class PlaySession {
     /// Returns how often the shown swarm has ended, or has been replaced by another.
     public int swarmChangeCount() {
         return observer.last().changeCount();
+    }
+
+    Optional<MachineName> findManager() throws IOException {
+        return findManager(states.running());
     }
 
     /// Returns a swarm manager among the running machines. Polls the daemons unless the cached manager still runs.
@@ -247,114 +254,6 @@ public final class PlaySession {
         return states.loads();
     }
 
-    /// Starts provisioning a template's machines and workloads in the background.
-    ///
-    /// @throws HttpRefusal 409 if the session has machines or another operation is running; 507 if the host lacks
-    ///     memory
-    public void setUp(SessionTemplate template) throws IOException {
-        SessionTemplate validated = template.validate(limits.machines());
-        if (!machines.names().isEmpty()) {
-            throw new HttpRefusal(409, RefusalText.SESSION_HAS_MACHINES.format());
-        }
-        startCreatingMachines(validated.machines().size(), () -> provision(validated), () -> startOver(validated));
-    }
-
-    /// Sets up the session's machines and swarm from a template. The session is marked as unfinished on disk until
-    /// the setup succeeds.
-    private void provision(SessionTemplate template) throws IOException {
-        sessions.markSetupStarted(record, template);
-        newProvisioner().provision(template);
-        sessions.markSetupFinished(record);
-    }
-
-    /// Recreates all machines from the template, and resets the lesson to the first step.
-    private void startOver(SessionTemplate template) throws IOException {
-        replaceMachines(template);
-        updateLessonProgress(now -> now.map(lesson -> LessonProgress.startingAt(lesson.name(), 0)));
-    }
-
-    /// Enables a retry if a previous server process failed or exited while provisioning this session.
-    public void restoreFailedSetup() throws IOException {
-        sessions.loadUnfinishedTemplate(record)
-                .ifPresent(requested -> operations.restoreFailure(
-                        RefusalText.SESSION_INTERRUPTED.format(), () -> startOver(requested)));
-    }
-
-    /// Starts creating one machine in the background.
-    ///
-    /// @param name the machine's name; empty for the next free name, such as `node1`
-    /// @param role the swarm role; empty for a machine outside the swarm
-    /// @return the machine's name
-    /// @throws HttpRefusal 409 if the session is full or busy, the name is taken, or a worker has no swarm to join
-    public String addMachine(String name, String role) throws IOException {
-        List<MachineName> existing = machines.names();
-        if (existing.size() >= limits.machines()) {
-            throw new HttpRefusal(409, RefusalText.TOO_MANY_MACHINES.format(limits.machines()));
-        }
-        String machineName = name.isEmpty() ? nextFreeName(existing) : name;
-        if (existing.stream().anyMatch(machine -> machine.text().equalsIgnoreCase(machineName))) {
-            throw new HttpRefusal(409, RefusalText.MACHINE_EXISTS.format(machineName));
-        }
-        var member = SessionTemplate.Member.plain(machineName, role);
-        var _ = new SessionTemplate(
-                        "one",
-                        Map.of(),
-                        List.of(member, SessionTemplate.Member.plain("manager-there", "manager")),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        Map.of(),
-                        List.of())
-                .validate(Integer.MAX_VALUE);
-        Optional<MachineName> manager = role.isEmpty() ? Optional.empty() : findManager(states.running());
-        if (role.equals("worker") && manager.isEmpty()) {
-            throw new HttpRefusal(409, RefusalText.NO_SWARM_TO_JOIN.format());
-        }
-        startCreatingMachines(1, () -> newProvisioner().addMachines(List.of(member), manager), () -> {
-            if (machines.names().contains(MachineName.of(machineName))) {
-                removeMachine(machineName);
-            }
-            runWithMemoryReserved(
-                    1,
-                    () -> newProvisioner()
-                            .addMachines(
-                                    List.of(member),
-                                    role.isEmpty() ? Optional.empty() : findManager(states.running())));
-        });
-        sessions.markSetupFinished(record);
-        return machineName;
-    }
-
-    /// Starts replacing all machines with the machines of a template, in the background.
-    ///
-    /// @param afterwards an operation to run once the new machines are ready
-    public void recreateFrom(SessionTemplate template, BackgroundOperation afterwards) throws IOException {
-        SessionTemplate validated = template.validate(limits.machines());
-        BackgroundOperation renewal = () -> {
-            replaceMachines(validated);
-            afterwards.run();
-        };
-        operations.start(renewal, renewal);
-    }
-
-    /// Deletes all of the session's machines, and provisions the template from scratch.
-    private void replaceMachines(SessionTemplate template) throws IOException {
-        operations.reportStep(SessionStep.Kind.REMOVE.of("", ""));
-        removeAllMachines();
-        runWithMemoryReserved(template.machines().size(), () -> provision(template));
-    }
-
-    /// Runs an action that creates `machines` playground machines, with host memory reserved meanwhile.
-    private static void runWithMemoryReserved(int machines, BackgroundOperation operation) throws IOException {
-        HostMemory.reserve(machines);
-        try {
-            operation.run();
-        } finally {
-            HostMemory.release(machines);
-        }
-    }
-
     /// Restarts the failed background operation. The machines from the failed attempt are replaced.
     ///
     /// @throws HttpRefusal 409 unless the last operation failed
@@ -367,61 +266,9 @@ public final class PlaySession {
         operations.reportStep(step);
     }
 
-    /// Returns the first unused machine name of `node1`, `node2` and so on.
-    private static String nextFreeName(List<MachineName> existing) {
-        return IntStream.rangeClosed(1, existing.size() + 1)
-                .mapToObj(number -> "node" + number)
-                .filter(name ->
-                        existing.stream().noneMatch(machine -> machine.text().equals(name)))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    /// Reserves memory for `count` machines, and starts the background operation that creates the machines.
-    private void startCreatingMachines(int count, BackgroundOperation operation, BackgroundOperation retryOperation)
-            throws IOException {
-        HostMemory.reserve(count);
-        try {
-            operations.start(
-                    () -> {
-                        try {
-                            operation.run();
-                        } finally {
-                            HostMemory.release(count);
-                        }
-                    },
-                    retryOperation);
-        } catch (HttpRefusal busy) {
-            HostMemory.release(count);
-            throw busy;
-        }
-    }
-
     /// Returns the subnet of the session's machines. The network exists only while the session has machines.
     public MachineSubnet subnet() throws MachineFailure {
         return SessionStore.subnet(record.number());
-    }
-
-    /// Creates the provisioner of this session's machines, which reports progress to the session and stops when
-    /// the session closes.
-    private SessionProvisioner newProvisioner() throws MachineFailure {
-        MachineSubnet subnet = subnet();
-        return new SessionProvisioner(machines, subnet, limits, new SessionProvisioner.ProgressListener() {
-            @Override
-            public void onStep(SessionStep step) {
-                operations.reportStep(step);
-            }
-
-            @Override
-            public void onNetworkReady() {
-                onNetworkReady.accept(subnet);
-            }
-
-            @Override
-            public boolean shouldContinue() {
-                return !operations.isClosing();
-            }
-        });
     }
 
     /// Blocks until no background operation is running.
@@ -552,7 +399,7 @@ public final class PlaySession {
     }
 
     /// Kills and deletes all machines. The nodes need not leave the swarm, because the whole swarm is removed.
-    private void removeAllMachines() throws IOException {
+    void removeAllMachines() throws IOException {
         for (MachineName name : states.running()) {
             runIgnoringStoppedMachine(name, () -> machines.kill(name, (_, _) -> {}));
         }

@@ -276,7 +276,7 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
             throw new HttpRefusal(409, RefusalText.LESSON_WITHOUT_SOLUTIONS.format());
         }
         SessionTemplate template = gate.playground().templates().requireByName(course.template());
-        session.recreateFrom(template, () -> {
+        session.setup().recreateFrom(template, () -> {
             if (step > 0) {
                 runner.copyAssets();
             }

@@ -58,8 +58,8 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
     private void create(Call call) throws IOException {
         CreateRequest request = JsonRecords.read(call.exchange(), CreateRequest.class);
         PlaySession session = gate.session(call);
-        String name =
-                session.addMachine(request.name().orElse(""), request.role().orElse(""));
+        String name = session.setup()
+                .addMachine(request.name().orElse(""), request.role().orElse(""));
         gate.notifyChanged(session);
         var made = new MachineView(name, "", "making", "", false, List.of(), List.of(), "");
         JsonRecords.respond(call.exchange(), 201, made);

@@ -74,7 +74,7 @@ public final class PlayServer implements Closeable {
             throws IOException {
         var server = new PlayServer(guard, pages, playground, new MachinePortForwarder(address.getAddress(), ports));
         for (PlaySession session : playground.all()) {
-            session.restoreFailedSetup();
+            session.setup().restoreFailedSetup();
         }
         SessionAccess gate = server.gate;
         for (RouteGroup routes : List.of(

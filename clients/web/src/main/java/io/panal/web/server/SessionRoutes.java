@@ -233,7 +233,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
                 .template()
                 .orElseThrow(() -> new HttpRefusal(400, "\"template\" is missing: the template's name"));
         PlaySession session = gate.session(call);
-        session.setUp(gate.playground().templates().requireByName(name));
+        session.setup().setUp(gate.playground().templates().requireByName(name));
         notifyAndRespond(call, 202, session);
     }
 
@@ -262,7 +262,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
     /// received the key.
     private void provisionOrClose(PlaySession session, SessionTemplate template) throws IOException {
         try {
-            session.setUp(template);
+            session.setup().setUp(template);
         } catch (IOException refused) {
             gate.playground().close(session);
             throw refused;

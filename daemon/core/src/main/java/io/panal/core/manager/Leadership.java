@@ -3,7 +3,6 @@ package io.panal.core.manager;
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
 import io.panal.api.model.Service;
-import io.panal.api.model.Stored;
 import io.panal.api.reason.LeaderText;
 import io.panal.api.reason.SwarmText;
 import io.panal.api.text.Printable;
@@ -34,7 +33,6 @@ import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.VolumeSteps;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
-import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import io.panal.core.traffic.ErrorGate;
 import io.panal.core.traffic.RouteTraffic;
@@ -48,13 +46,8 @@ import java.util.Set;
 
 /// Runs the reconciliation loop for one Raft term as leader, and holds the latest cluster state, the queued
 /// requests and the proposed batch.
-///
-/// If the outcome of a batch is unknown, the leader makes no decisions until an empty batch is committed. The
-/// state after the empty batch shows whether the first batch was committed.
 final class Leadership {
 
-    /// The Raft term for which this node is the leader.
-    private final long term;
     /// The leader's configured batch sizes, queue limits and timeouts.
     private final Limits limits;
     /// Generates IDs for the objects that the leader creates, such as tasks.
@@ -83,11 +76,8 @@ final class Leadership {
     private final MemberReconciler members;
     /// The latest committed cluster state.
     private View view;
-    /// The proposed batch that awaits the commit, if any.
-    private Optional<InFlightBatch> inFlight = Optional.empty();
-    /// The time at which the leader checks whether a Raft batch with an unknown outcome was committed. The check
-    /// proposes an empty batch, whose commit reveals the outcome. Empty while no outcome is unknown.
-    private Optional<Instant> barrierAt = Optional.empty();
+
+    private final Proposals proposals;
     /// Periodically queues every service for reconciliation, in case an event was missed.
     private final ServiceSweep sweep;
     /// Reconciles the swarm's volumes, including moves, backups and replication.
@@ -114,48 +104,26 @@ final class Leadership {
     /// happens twice in a row.
     private boolean hasPostponedOrders;
 
-    /// The current limit of changes per batch. Shrinks after a failed proposal, and doubles after a commit, up to
-    /// the configured limit.
-    private int batchChanges;
-    /// The number of Raft batches that this node has proposed, including earlier terms; also the latest batch's
-    /// ID.
-    private long batchCount;
-
     /// The manager's state that survives from one term as leader to the next.
     ///
     /// @param batches the number of batches that this node has proposed so far, so that no batch number is reused
     record InheritedState(long batches, MemberReconciler members, Liveness liveness) {}
 
     Leadership(Led election, Limits limits, CpuClock cpuClock, Instant now, InheritedState inherited) {
-        this.term = election.term();
+        this.proposals = new Proposals(election.term(), inherited.batches(), limits);
         this.limits = limits;
         this.cpuClock = cpuClock;
         this.sweep = new ServiceSweep(limits);
-        this.batchChanges = limits.batchChanges();
         this.names = new IdGenerator(election.seed());
 
         this.view = election.view();
         this.self = election.self();
-        this.batchCount = inherited.batches();
         this.members = inherited.members();
         members.reset();
-        this.time = startTermClock(election.view(), now);
+        this.time = TermClock.start(election.view(), now);
         this.dispatcher = new Dispatcher(limits, toTermTime(now), inherited.liveness());
         dispatcher.leases().creditElection(election.idleTime());
         this.quarantine = dispatcher.quarantine();
-    }
-
-    /// Creates the term's clock so that timestamps in the cluster state never decrease. If a previous leader's
-    /// clock was ahead of the local clock, the term starts at the latest stored timestamp.
-    private static SteadyTime startTermClock(View view, Instant now) {
-        Instant latest = now;
-        for (Kind<?> kind : Kind.ALL) {
-            for (Stored<?> object : view.table(kind).all()) {
-                Instant stamp = object.meta().updatedAt();
-                latest = stamp.isAfter(latest) ? stamp : latest;
-            }
-        }
-        return new SteadyTime(latest, Duration.between(now, latest));
     }
 
     /// Converts a reading of the host's clock to the leader's adjusted time, which never runs backwards within a
@@ -171,7 +139,7 @@ final class Leadership {
         dispatcher.onClockJumped(leap, time.jumps());
         scaler.reset();
         progress.onClockJumped(leap);
-        barrierAt = barrierAt.map(until -> until.plus(leap));
+        proposals.onClockJumped(leap);
         restartReconciliation();
         overdueAt = Instant.EPOCH;
     }
@@ -192,7 +160,7 @@ final class Leadership {
 
     /// Returns the number of batches that this node has proposed, including earlier terms.
     long batchCount() {
-        return batchCount;
+        return proposals.batchCount();
     }
 
     /// Queues a command for the next turn, or responds with "unavailable" if the sender has too many queued
@@ -207,30 +175,20 @@ final class Leadership {
         requests.add(event, toTermTime(now));
     }
 
-    /// Removes and returns the in-flight batch with this number. Returns empty for a batch of an earlier term.
-    private Optional<InFlightBatch> takeInFlight(long batch) {
-        Optional<InFlightBatch> done = inFlight.filter(proposed -> proposed.number() == batch);
-        if (done.isPresent()) {
-            inFlight = Optional.empty();
-        }
-        return done;
-    }
-
     /// Adopts the cluster state after a Raft commit, invalidates the affected nodes' desired state, and responds
     /// to the batch's requests.
     void onCommitted(Committed event, List<ManagerEffect> effects) {
-        Optional<InFlightBatch> done = takeInFlight(event.batch());
+        Optional<InFlightBatch> done = proposals.takeInFlight(event.batch());
         if (done.isEmpty()) {
             return;
         }
-        if (barrierAt.isPresent()) {
-            barrierAt = Optional.empty();
+        if (proposals.endBarrier()) {
             restartReconciliation();
             recorder.retainRecorded(event.view().decisions());
             dispatcher.invalidateAllOrders();
         } else {
             onTurnSucceeded(done.get().turn());
-            batchChanges = Math.min(limits.batchChanges(), batchChanges * 2);
+            proposals.limitChanges(proposals.batchChanges() * 2);
             effects.addAll(dispatcher.leases().grantsToSend());
             invalidateOrders(done.get().changes(), event.view());
         }
@@ -256,7 +214,7 @@ final class Leadership {
     /// Ends a turn whose batch is committed, or that has changed nothing.
     private void onTurnSucceeded(TurnSummary turn) {
         dispatcher.onReportsCommitted();
-        progress.onSuccess(turn.wasFull(), batchChanges);
+        progress.onSuccess(turn.wasFull(), proposals.batchChanges());
         if (quarantine.endProbations()) {
             volumes.scheduleFullSweep();
         }
@@ -315,7 +273,7 @@ final class Leadership {
 
     /// Recovers from a proposed Raft batch that may or may not have been committed.
     void onAbandoned(long batch, String reason, Instant now, List<ManagerEffect> effects) {
-        takeInFlight(batch).ifPresent(lost -> {
+        proposals.takeInFlight(batch).ifPresent(lost -> {
             progress.onFailure(SwarmText.LOG_DOES_NOT_COMMIT.format(reason), toTermTime(now));
             abandon(lost, Responses.NO_LEADER, toTermTime(now), effects);
         });
@@ -327,14 +285,13 @@ final class Leadership {
         PendingResponse.failAll(lost.responses(), errorResponse, effects);
         dispatcher.requeueReports();
         overdueAt = Instant.EPOCH;
-        batchChanges = Math.max(1, batchChanges / 2);
-        barrierAt = Optional.of(now.plus(limits.proposalRetryDelay()));
+        proposals.onOutcomeUnknown(now);
     }
 
     /// Handles a batch that the Raft log has rejected as too large. Repeats the turn with smaller batches while
     /// that can help, and then removes the cause.
     void onTooLarge(long batch, Instant clock, List<ManagerEffect> effects) {
-        Optional<InFlightBatch> taken = takeInFlight(batch);
+        Optional<InFlightBatch> taken = proposals.takeInFlight(batch);
         if (taken.isEmpty()) {
             return;
         }
@@ -345,8 +302,8 @@ final class Leadership {
         Culprit culprit = oversized.findCulprit(refused.turn().requested(), dispatcher.uncommittedReporters());
         boolean isAmbiguous =
                 culprit instanceof Culprit.Requests && refused.responses().size() > 1;
-        if (batchChanges > 1 && (isAmbiguous || !oversized.hasUnfitObject())) {
-            batchChanges = refused.responses().isEmpty() ? batchChanges / 2 : 1;
+        if (proposals.batchChanges() > 1 && (isAmbiguous || !oversized.hasUnfitObject())) {
+            proposals.limitChanges(refused.responses().isEmpty() ? proposals.batchChanges() / 2 : 1);
             repeatTurn(refused.responses(), now);
         } else {
             removeCause(refused, culprit, oversized.describe(), now, effects);
@@ -363,14 +320,15 @@ final class Leadership {
             }
             case Culprit.OfService(Id<Service> service)
             when quarantine.addUnfit(service, reason) -> {
-                batchChanges = limits.batchChanges();
+                proposals.limitChanges(limits.batchChanges());
                 repeatTurn(refused.responses(), now);
             }
             case Culprit.OfNode(Id<Node> node) -> {
                 repeatTurn(refused.responses(), now);
                 dispatcher.rejectOversizedReports(node);
             }
-            case Culprit.Decisions _ -> propose(refused.changes().withDecisions(List.of()), refused.turn(), effects);
+            case Culprit.Decisions _ ->
+                proposals.propose(refused.changes().withDecisions(List.of()), refused.turn(), effects);
             // Only reports change the objects of a service that is set aside.
             case Culprit.OfService _
             when !dispatcher.uncommittedReporters().isEmpty() -> {
@@ -389,7 +347,7 @@ final class Leadership {
 
     /// Fails all queued and in-flight requests, because this node is no longer the leader.
     void end(Response errorResponse, List<ManagerEffect> effects) {
-        inFlight.ifPresent(batch -> PendingResponse.failAll(batch.responses(), errorResponse, effects));
+        proposals.inFlight().ifPresent(batch -> PendingResponse.failAll(batch.responses(), errorResponse, effects));
         requests.stream().forEach(event -> effects.add(new ManagerEffect.Reply(event.request(), errorResponse)));
     }
 
@@ -403,13 +361,10 @@ final class Leadership {
             errorGate.evictStale(view);
             verdicts.monitors().recordRoutes(routes, view);
         });
-        members.startNextChange(view, inFlight.isEmpty() && barrierAt.isEmpty(), self, now)
-                .ifPresent(effects::add);
-        if (inFlight.isEmpty() && barrierAt.isPresent()) {
-            if (!barrierAt.get().isAfter(now)) {
-                propose(new Batch(now, List.of()), TurnSummary.NONE, effects);
-            }
-        } else if (inFlight.isEmpty()) {
+        members.startNextChange(view, proposals.isSettled(), self, now).ifPresent(effects::add);
+        if (!proposals.isSettled()) {
+            proposals.advance(now, effects);
+        } else {
             List<Id<Service>> released = quarantine.releaseDue(now);
             if (!released.isEmpty()) {
                 released.forEach(agenda::wake);
@@ -458,7 +413,7 @@ final class Leadership {
                 view,
                 new Moment(now, time.jumps(), time.ahead()),
                 names,
-                limits.withBatchChanges(batchChanges),
+                limits.withBatchChanges(proposals.batchChanges()),
                 quarantine,
                 errorGate);
         turn.useCpuClock(cpuClock);
@@ -489,7 +444,7 @@ final class Leadership {
             onTurnSucceeded(summary);
             PendingResponse.replyAll(responses, view.version(), effects);
         } else {
-            propose(turn.draft().batch().withDecisions(decisions), summary, effects);
+            proposals.propose(turn.draft().batch().withDecisions(decisions), summary, effects);
         }
     }
 
@@ -553,22 +508,14 @@ final class Leadership {
         effects.add(new ManagerEffect.Reply(request, new Response.Refused(reason)));
     }
 
-    /// Emits a batch of changes as a Raft proposal, and withholds the responses until the commit.
-    private void propose(Batch batch, TurnSummary turn, List<ManagerEffect> effects) {
-        batchCount++;
-        inFlight = Optional.of(new InFlightBatch(batchCount, batch, turn));
-        effects.add(new ManagerEffect.Propose(term, batchCount, batch));
-    }
-
     /// Returns the host clock time at which the leader next has work without a new event.
     Optional<Instant> wakeAt() {
         List<Instant> times = new ArrayList<>();
         dispatcher.ordersAt().ifPresent(times::add);
         members.wakeAt().ifPresent(times::add);
         traffic.wakeAt().ifPresent(times::add);
-        if (inFlight.isEmpty() && barrierAt.isPresent()) {
-            times.add(barrierAt.get());
-        } else if (inFlight.isEmpty()) {
+        proposals.wakeAt().ifPresent(times::add);
+        if (proposals.isSettled()) {
             (agenda.isIdle() && !hasPostponedWork ? agenda.wakeAt() : Optional.of(Instant.EPOCH)).ifPresent(times::add);
             times.add(sweep.wakeAt());
             times.add(requests.wakeAt());

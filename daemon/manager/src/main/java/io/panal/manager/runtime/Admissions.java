@@ -114,7 +114,7 @@ final class Admissions implements Enrollment {
         } catch (Codec.Malformed malformed) {
             return new Verdict.Refused("cannot read the node's description: " + malformed.getMessage());
         }
-        if (arrival.filter(description -> !ManagerRuntime.isValidNodeAddress(description.address()))
+        if (arrival.filter(description -> !NodeSessions.isValidNodeAddress(description.address()))
                 .isPresent()) {
             return new Verdict.Refused("the node's address is not an IP address");
         }

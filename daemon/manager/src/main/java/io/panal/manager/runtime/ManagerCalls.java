@@ -79,12 +79,12 @@ final class ManagerCalls implements ManagerServices {
 
     @Override
     public void onSessionMessage(NodeSession session, byte[] message) {
-        runtime.onNodeMessage(session, message);
+        runtime.sessions().onNodeMessage(session, message);
     }
 
     @Override
     public void onSessionClosed(NodeSession session, String reason) {
-        runtime.onSessionClosed(session);
+        runtime.sessions().onSessionClosed(session);
     }
 
     @Override
@@ -130,8 +130,8 @@ final class ManagerCalls implements ManagerServices {
     ///
     /// @return one byte, so that the response is never empty, followed by the reason in case of a rejection
     private byte[] relay(StreamRelays.RelayRequest order) {
-        Optional<NodeSession> from = runtime.sessionOf(order.node());
-        Optional<NodeSession> to = runtime.sessionOf(order.asker());
+        Optional<NodeSession> from = runtime.sessions().sessionOf(order.node());
+        Optional<NodeSession> to = runtime.sessions().sessionOf(order.asker());
         if (from.isEmpty() || to.isEmpty()) {
             return "!node %s is not connected to the leader"
                     .formatted(order.node())

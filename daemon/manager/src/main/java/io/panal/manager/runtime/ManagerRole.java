@@ -284,7 +284,7 @@ public final class ManagerRole implements AutoCloseable {
 
     /// Returns a node's open session with this manager. Nodes have sessions only with the leader.
     public Optional<NodeSession> sessionOf(Id<Node> node) {
-        return runtime.sessionOf(node);
+        return runtime.sessions().sessionOf(node);
     }
 
     /// Sends this manager's address to the other managers, in the background.

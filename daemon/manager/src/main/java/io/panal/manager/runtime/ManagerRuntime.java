@@ -4,9 +4,6 @@ import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
-import io.panal.api.codec.Codec;
-import io.panal.api.codec.Release;
-import io.panal.api.model.Guest;
 import io.panal.api.model.Id;
 import io.panal.api.model.Membership;
 import io.panal.api.model.Node;
@@ -14,22 +11,13 @@ import io.panal.api.model.Service;
 import io.panal.api.model.Voters;
 import io.panal.consensus.actor.ActorLoop;
 import io.panal.consensus.link.NodeLog;
-import io.panal.consensus.link.NodeSession;
 import io.panal.consensus.log.ChangeResult;
 import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.Member;
 import io.panal.consensus.log.Submission;
 import io.panal.core.SteadyTime;
 import io.panal.core.agent.Assignments;
-import io.panal.core.agent.Downward;
-import io.panal.core.agent.LastOrders;
-import io.panal.core.agent.LoadReport;
-import io.panal.core.agent.Report;
-import io.panal.core.agent.Upward;
-import io.panal.core.agent.VolumeReports;
 import io.panal.core.decision.DecisionTexts;
-import io.panal.core.health.ClockSkew;
-import io.panal.core.health.Neighbours;
 import io.panal.core.health.Observation;
 import io.panal.core.manager.Manager;
 import io.panal.core.manager.ManagerEffect;
@@ -40,8 +28,6 @@ import io.panal.core.manager.control.Responses;
 import io.panal.core.manager.scaler.LoadHistory;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Standstill;
-import io.panal.core.member.SessionAdmission;
-import io.panal.core.sharing.NodeImageMessage;
 import io.panal.core.store.Batch;
 import io.panal.core.store.View;
 import io.panal.core.traffic.RouteHistory;
@@ -50,7 +36,6 @@ import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Histogram;
 import io.panal.kernel.time.StallMonitor;
 import io.panal.kernel.time.Stopwatch;
-import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,10 +46,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -91,44 +74,8 @@ public final class ManagerRuntime implements AutoCloseable {
     /// quorum is hardly ever lost so quickly.
     private static final Duration RECENT_COMMIT_WINDOW = Duration.ofMillis(100);
 
-    // All of these count memory, as Codec.measure does.
-
-    /// Limits the memory of all nodes' messages together, from decoding until an actor's mailbox accepts the
-    /// message.
-    private static final int DECODED_BYTES_MAX = Codec.MEMORY_BYTES_MAX * 3 / 2;
-
-    /// The maximum size of the message with which a node opens a session. The limit is generous, because the
-    /// node's description may list thousands of routes.
-    private static final int HELLO_BYTES_MAX = 1 << 20;
-
-    /// Limits the size of a request to attach a container to a swarm network. The attachment occupies memory in
-    /// the cluster state for as long as the container exists.
-    private static final int ATTACHMENT_BYTES_MAX = 16 << 10;
-
-    /// Limits the memory of a node's volume report; enough for ten thousand volumes.
-    private static final int VOLUMES_BYTES_MAX = 12 << 20;
-
-    /// Limits the memory of one message from a node about peer-to-peer image distribution. The limit allows for an
-    /// image with dozens of layers, or a query about hundreds of images.
-    private static final int IMAGES_BYTES_MAX = 1 << 20;
-
-    /// Keeps lease renewals from waiting behind other nodes' messages. A message up to this size bypasses the
-    /// shared memory limit [#DECODED_BYTES_MAX], if the sender has tasks that stop without lease renewals.
-    private static final int LEASES_BYTES_MAX = 256 << 10;
-    /// Limits the memory of a node's load report; enough for all routes of a swarm.
-    private static final int LOAD_BYTES_MAX = 1 << 20;
-
-    /// The maximum number of network attachments that one request of a node may remove. Bounds the memory of
-    /// queued requests. The node requests the remaining removals again.
-    private static final int DETACHMENTS_MAX = 200;
-
-    /// Limits the length of a network attachment's ID in a node's detach request.
-    private static final int ID_CHARACTERS_MAX = 64;
-    /// Limits the length of the IP address that a node advertises.
-    private static final int ADDRESS_CHARACTERS_MAX = 64;
-
     /// The reason for closing nodes' sessions and abandoning proposals after the leadership is lost.
-    private static final String NOT_LEADER = "this manager is no longer the leader";
+    static final String NOT_LEADER = "this manager is no longer the leader";
 
     /// The error message for a command or node message that does not fit into the leader's queue.
     static final String OVERLOADED = "the leader has more waiting than it can handle: try again later";
@@ -144,40 +91,21 @@ public final class ManagerRuntime implements AutoCloseable {
     private final Log log;
     /// The event loop that runs the leader's state machine, with the queue of pending events.
     private final ActorLoop<ManagerEvent, ManagerEffect> loop;
-    /// Coordinates the distribution of images between nodes.
-    private final SharingRuntime sharing;
+
+    private final NodeSessions sessions;
     /// Adds and removes Raft voters, and reports which voters are reachable.
     private final RaftMembership members;
-    /// Tracks the nodes' heartbeats and lease requests, even while the leader's event loop is busy.
-    private final SharedLiveness liveness;
-    /// Blocks or drops nodes' messages while the leader is overloaded.
-    private final Backpressure backpressure;
     /// Detects a stuck turn, and then transfers the leadership.
     private final TurnWatchdog watchdog;
-    /// Rejects a second host that connects with the identity of a live node.
-    private final SessionAdmission admission;
-    /// The monotonic clock for the timestamps of nodes' sessions and heartbeats.
-    private final Stopwatch uptime = Stopwatch.start();
     /// Generates the seeds that the leader's state machine receives after an election.
     private final SecureRandom random = new SecureRandom();
     /// The counter for the IDs that match commands to responses.
     private final AtomicLong lastRequestId = new AtomicLong();
     /// The queues on which callers wait for a command's response, by request ID.
     private final Map<Long, ArrayBlockingQueue<Response>> pendingResponses = new ConcurrentHashMap<>();
-    /// The nodes' open sessions with the desired state last sent, by session ID.
-    private final Map<String, SessionOrders> sessions = new ConcurrentHashMap<>();
-    /// The node ID, session ID and clock offset of each connection that has sent a hello message.
-    private final Map<NodeSession, OpenSession> openSessions = new ConcurrentHashMap<>();
-    /// The most recently opened session of each connected node.
-    private final Map<Id<Node>, NodeSession> newestSessions = new ConcurrentHashMap<>();
     /// Runs nodes' requests and Raft membership changes outside the leader's event loop.
     private final ExecutorService blockingWork = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("leader-", 0).factory());
-
-    private final NodeRequests nodeRequests;
-    /// The bytes left for decoded node messages. The semaphore is fair, so that a heavy sender cannot starve other
-    /// nodes.
-    private final Semaphore decodeBudget = new Semaphore(DECODED_BYTES_MAX, true);
 
     /// Logs the events that nodes can trigger, such as refused messages.
     private final NodeLog nodeLog = new NodeLog(LOG);
@@ -185,8 +113,6 @@ public final class ManagerRuntime implements AutoCloseable {
     private final Histogram commitLatencies = new Histogram();
     /// The CPU time that the leader's event loop spent on each event.
     private final Histogram turnCpuTimes = new Histogram();
-    /// Caches which peers each node should probe for reachability.
-    private final AtomicReference<Neighbours> neighbours = new AtomicReference<>(new Neighbours(View.EMPTY));
     /// The timestamp of the last Raft proposal, which keeps the leader's time from running backwards.
     private volatile BatchTime lastBatchTime = new BatchTime(Instant.EPOCH, Duration.ZERO);
     /// Times the latest Raft proposal, so that a slow commit is reported.
@@ -203,12 +129,6 @@ public final class ManagerRuntime implements AutoCloseable {
     private volatile Map<RouteTraffic.Key, RouteHistory> traffic = Map.of();
     /// The time until which the last Raft commit counts as evidence that this manager still leads.
     private volatile Deadline recentCommitExpiry = Deadline.after(Duration.ZERO);
-
-    /// A node's session, with the orders (desired state) last sent on that session. Only the actor's thread sends
-    /// orders.
-    ///
-    /// @param last empty for a node of an unsupported release, which would misread orders
-    private record SessionOrders(NodeSession node, Optional<LastOrders> last) {}
 
     /// The timestamp of the last proposed batch, and how far that timestamp was ahead of the wall clock.
     private record BatchTime(Instant time, Duration ahead) {
@@ -234,19 +154,12 @@ public final class ManagerRuntime implements AutoCloseable {
         Optional<String> storageProblem();
     }
 
-    /// The leader's state of a node's session after the hello message. Only the thread that handles the session's
-    /// current message uses `clock` and `lastSurroundings`.
-    ///
-    /// @param lastSurroundings the peers to probe and the clock offset, as last sent to the node
-    private record OpenSession(
-            Id<Node> node, String session, ClockSkew clock, AtomicReference<Downward.Surroundings> lastSurroundings) {}
-
     ManagerRuntime(Id<Node> self, ClusterState state, Log log, Consumer<String> onFatalError) {
         this.self = self;
         this.state = state;
         this.log = log;
-        this.liveness = new SharedLiveness(state, this::findSession);
-        this.backpressure = new Backpressure(state, liveness);
+        this.sessions = new NodeSessions(this, state, nodeLog, onFatalError);
+        SharedLiveness liveness = sessions.liveness();
         ActorLoop.ClockEvents<ManagerEvent> timekeeping =
                 new ActorLoop.ClockEvents<>(ManagerEvent.Woken::new, ManagerEvent.ClockJumped::new);
         this.loop = new ActorLoop<>(
@@ -259,16 +172,33 @@ public final class ManagerRuntime implements AutoCloseable {
                 .recordCpuTimesIn(turnCpuTimes)
                 .start();
         this.members = new RaftMembership(log::member, loop::post);
-        this.nodeRequests = new NodeRequests(this, state, nodeLog, blockingWork);
-        this.admission = new SessionAdmission(self);
-        this.sharing = new SharingRuntime(state, this::findSession, onFatalError);
         this.watchdog = new TurnWatchdog(this, loop, log, liveness);
         watchdog.start();
     }
 
-    /// Looks up a node's open connection by session ID.
-    private Optional<NodeSession> findSession(String session) {
-        return Optional.ofNullable(sessions.get(session)).map(SessionOrders::node);
+    NodeSessions sessions() {
+        return sessions;
+    }
+
+    Id<Node> self() {
+        return self;
+    }
+
+    Log log() {
+        return log;
+    }
+
+    ActorLoop<ManagerEvent, ManagerEffect> loop() {
+        return loop;
+    }
+
+    ExecutorService blockingWork() {
+        return blockingWork;
+    }
+
+    /// Returns whether the event loop is congested or stuck.
+    boolean isBehind() {
+        return loop.isCongested() || watchdog.isStuck();
     }
 
     boolean isLeading() {
@@ -309,9 +239,7 @@ public final class ManagerRuntime implements AutoCloseable {
             pendingCommit.ifPresent(StallMonitor.TrackedOperation::close);
             LOG.log(INFO, "no longer leading");
             loop.post(new ManagerEvent.Deposed());
-            for (SessionOrders recipient : List.copyOf(sessions.values())) {
-                recipient.node().close(NOT_LEADER);
-            }
+            sessions.endAll(NOT_LEADER);
         }
     }
 
@@ -395,151 +323,6 @@ public final class ManagerRuntime implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /// Decodes and handles a node's message. The messages of one session arrive in order. Blocks while the leader
-    /// is behind, which applies backpressure to the node.
-    void onNodeMessage(NodeSession from, byte[] message) {
-        Id<Node> node = new Id<>(from.peer().nodeId());
-        if (backpressure.isDegraded(from) && !loop.isCongested() && !watchdog.isStuck()) {
-            from.close("the leader has dropped messages while it was behind");
-            return;
-        }
-        try {
-            Codec.MeasuredMessage measured = Codec.BINARY.measure(message);
-            int bytes = measured.memoryBytes();
-            Backpressure.Capacity room =
-                    timeout -> decodeBudget.tryAcquire(bytes, timeout.toNanos(), TimeUnit.NANOSECONDS);
-            boolean hasRoom = room.tryAcquire(Duration.ZERO);
-            boolean isExempt = !hasRoom && bytes <= LEASES_BYTES_MAX && backpressure.holdsLeases(from);
-            if (!hasRoom && !isExempt && !backpressure.await(from, room)) {
-                return;
-            }
-            try {
-                handle(from, node, measured.read(Upward.class), bytes);
-            } finally {
-                decodeBudget.release(isExempt ? 0 : bytes);
-            }
-        } catch (RuntimeException malformed) {
-            nodeLog.log(WARNING, "message refused node=" + node, () -> "reason=" + malformed.getMessage());
-            from.close("a message cannot be read: do all nodes run the same version?");
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            from.close("this manager stops");
-        }
-    }
-
-    /// Queues an event from a node's session for the manager's event loop.
-    ///
-    /// @return false if the event was dropped, in which case the session will be ended
-    private boolean enqueue(NodeSession from, ManagerEvent event, int bytes) throws InterruptedException {
-        return backpressure.enqueue(from, timeout -> loop.offer(event, bytes, timeout));
-    }
-
-    /// Enforces the size limit of a node's decoded message, and dispatches the message by type.
-    ///
-    /// @param bytes the message's size in memory
-    private void handle(NodeSession from, Id<Node> node, Upward content, int bytes) throws InterruptedException {
-        if (content instanceof Upward.Hello hello) {
-            if (bytes > HELLO_BYTES_MAX || openSessions.containsKey(from) || !isValidNodeAddress(hello.address())) {
-                from.close("a session has one greeting, of at most %d KiB, with an IP address"
-                        .formatted(HELLO_BYTES_MAX >> 10));
-                return;
-            }
-            openSession(from, node, hello, bytes);
-            return;
-        }
-        OpenSession session = openSessions.get(from);
-        if (session == null) {
-            from.close("a session must begin with a greeting");
-            return;
-        }
-        switch (content) {
-            case Upward.Hello _ -> throw new IllegalStateException("greeted above");
-            case Upward.Heartbeat(Optional<Instant> clock) -> {
-                liveness.onHeartbeat(node);
-                clock.ifPresent(time -> sendSurroundingsIfChanged(from, session, time));
-                synchronized (admission) {
-                    admission.onHeartbeat(node, session.session(), Instant.EPOCH.plus(uptime.elapsed()));
-                }
-                enqueue(from, new ManagerEvent.HeartbeatReceived(node, session.session()), bytes);
-            }
-            case Upward.OfMembership(Membership.Report report) -> {
-                updateRaftAddress(node, report);
-                enqueue(from, new ManagerEvent.MembershipReported(node, session.session(), report), bytes);
-            }
-            case Upward.Reports(List<Report> reports) ->
-                enqueue(from, new ManagerEvent.Reported(node, session.session(), reports), bytes);
-            case Upward.OfVolumes _
-            when bytes > VOLUMES_BYTES_MAX ->
-                from.close("a node's reports about volumes may have at most %d KiB".formatted(VOLUMES_BYTES_MAX >> 10));
-            case Upward.OfVolumes(VolumeReports reports) ->
-                enqueue(from, new ManagerEvent.VolumesReported(node, session.session(), reports), bytes);
-            case Upward.OfLoad _
-            when bytes > LOAD_BYTES_MAX ->
-                nodeLog.log(WARNING, "message about load refused, too long node=" + node, () -> "bytes=" + bytes);
-            case Upward.OfLoad(LoadReport report) ->
-                enqueue(from, new ManagerEvent.LoadReported(node, session.session(), report), bytes);
-            case Upward.OfLeases(var request) -> {
-                var event = new ManagerEvent.LeasesRequested(node, session.session(), request);
-                liveness.onRequest(event);
-                enqueue(from, event, bytes);
-            }
-            case Upward.Connected(long generation) ->
-                enqueue(from, new ManagerEvent.Connected(node, session.session(), generation), bytes);
-            case Upward.Hosts hosts
-            when bytes > ATTACHMENT_BYTES_MAX ->
-                from.send(Codec.BINARY.write(new Downward.Hosted(
-                        hosts.guest(),
-                        400,
-                        "a container's names on a network may take at most %d KiB, which is about 150 names: give it fewer aliases"
-                                .formatted(ATTACHMENT_BYTES_MAX >> 10))));
-            case Upward.Hosts hosts ->
-                nodeRequests.runRequest(from, node, () -> nodeRequests.attachContainer(from, node, hosts));
-            case Upward.Drops(List<Id<Guest>> guests) -> {
-                List<Id<Guest>> some = guests.stream()
-                        .filter(guest -> guest.value().length() <= ID_CHARACTERS_MAX)
-                        .limit(DETACHMENTS_MAX)
-                        .toList();
-                nodeRequests.runRequest(from, node, () -> nodeRequests.detachContainers(node, some));
-            }
-            case Upward.OfImages _
-            when bytes > IMAGES_BYTES_MAX ->
-                nodeLog.log(WARNING, "message about images refused, too long node=" + node, () -> "bytes=" + bytes);
-            case Upward.OfImages(NodeImageMessage imageMessage) -> {
-                if (!sharing.offerMessage(node, session.session(), imageMessage, bytes)) {
-                    from.close(OVERLOADED);
-                }
-            }
-            case Upward.Farewell _ ->
-                nodeRequests.runRequest(
-                        from, node, () -> nodeRequests.executeAndRelease(from, new Command.FarewellNode(node)));
-            case Upward.Pausing(boolean isFailure) -> {
-                boolean isPassed = enqueue(from, new ManagerEvent.Paused(node, session.session()), bytes);
-                if (isPassed && isFailure) {
-                    from.send(Codec.BINARY.write(new Downward.Released()));
-                } else if (isPassed) {
-                    nodeRequests.runRequest(
-                            from, node, () -> nodeRequests.executeAndRelease(from, new Command.AnnounceStop(node)));
-                }
-            }
-            case Upward.Parting _ ->
-                nodeRequests.runRequest(
-                        from, node, () -> nodeRequests.executeAndRelease(from, new Command.PartNode(node)));
-        }
-    }
-
-    /// Sends a node the peers to probe and the node's clock offset, if either has changed.
-    private void sendSurroundingsIfChanged(NodeSession to, OpenSession session, Instant clock) {
-        View view = state.view();
-        Duration ahead = session.clock().measure(clock, Instant.now());
-        view.nodes()
-                .find(session.node())
-                .map(node -> neighbours
-                        .updateAndGet(known -> known.withView(view))
-                        .surroundingsOf(node, to.remoteAddress(), ahead))
-                .filter(next -> !next.equals(session.lastSurroundings().getAndSet(next)))
-                .ifPresent(next -> to.send(Codec.BINARY.write(next)));
-    }
-
     /// Returns the input for [io.panal.core.health.Problems]: the state and the leader's observations. Does not
     /// involve the actor, which may be stuck.
     Observation observe() {
@@ -560,109 +343,12 @@ public final class ManagerRuntime implements AutoCloseable {
         return lastBatchTime.timeAt(Instant.now());
     }
 
-    /// Returns whether a node's advertised address is empty, or an IP address other than the wildcard. The check
-    /// matters because all nodes receive the address.
-    static boolean isValidNodeAddress(String text) {
-        try {
-            // The zone of an IPv6 address may have any number of digits.
-            return text.isEmpty()
-                    || (text.length() <= ADDRESS_CHARACTERS_MAX
-                            && !InetAddress.ofLiteral(text).isAnyLocalAddress());
-        } catch (IllegalArgumentException none) {
-            return false;
-        }
-    }
-
-    /// Handles a node's hello message: registers the session and sends the session ID, unless another host uses
-    /// the node's identity.
-    private void openSession(NodeSession from, Id<Node> node, Upward.Hello hello, int bytes)
-            throws InterruptedException {
-        String session = Ids.generate();
-        Optional<Downward.Taken> taken;
-        synchronized (admission) {
-            taken = state.view()
-                    .nodes()
-                    .find(node)
-                    .flatMap(known ->
-                            admission.onSessionOpened(known, session, hello, Instant.EPOCH.plus(uptime.elapsed())));
-        }
-        if (taken.isPresent()) {
-            if (taken.get().isAlive()) {
-                nodeLog.log(
-                        WARNING,
-                        "refused a second host with the identity of node=" + node,
-                        () -> "address=" + from.remoteAddress());
-            }
-            from.send(Codec.BINARY.write(taken.get()));
-            from.close("another host may have this node's identity");
-            return;
-        }
-        sessions.put(
-                session,
-                new SessionOrders(
-                        from,
-                        Release.isUnsupported(hello.description().engine().engineVersion())
-                                ? Optional.empty()
-                                : Optional.of(new LastOrders())));
-        openSessions.put(
-                from,
-                new OpenSession(node, session, new ClockSkew(), new AtomicReference<>(Downward.Surroundings.NONE)));
-        newestSessions.put(node, from);
-        // This manager led when the session was accepted, and lost the lead before the node's hello: the session
-        // was not closed with the others.
-        if (!isLeading()) {
-            from.close(NOT_LEADER);
-            return;
-        }
-        liveness.onHeartbeat(node);
-        from.send(Codec.BINARY.write(new Downward.Welcome(session)));
-        String address = hello.address().isEmpty() ? from.remoteAddress() : hello.address();
-        enqueue(
-                from,
-                new ManagerEvent.SessionOpened(node, session, hello.description(), address, hello.report()),
-                bytes);
-        hello.report().ifPresent(report -> updateRaftAddress(node, report));
-    }
-
-    /// Passes a manager's reported address directly to Raft. Committing the address first could be impossible,
-    /// because the quorum may need the manager at the new address.
-    private void updateRaftAddress(Id<Node> node, Membership.Report report) {
-        if (!report.managerAddress().isEmpty()
-                && !node.equals(self)
-                && state.view().nodes().find(node).filter(Node::actsAsManager).isPresent()
-                && log.storageProblem().isEmpty()) {
-            log.member()
-                    .ifPresent(consensus -> consensus.updateSelfReportedAddress(node.value(), report.managerAddress()));
-        }
-    }
-
     /// Returns whether a manager is being removed from the Raft group.
     static boolean isLeaving(Id<Node> node, View view) {
         return view.nodes()
                 .find(node)
                 .filter(stored -> stored.membership().phase() == Membership.Phase.LEAVING)
                 .isPresent();
-    }
-
-    /// Discards the state of a node's closed session, and notifies the leader's state machine and the image
-    /// sharing.
-    void onSessionClosed(NodeSession from) {
-        backpressure.onClosed(from);
-        OpenSession session = openSessions.remove(from);
-        if (session != null) {
-            synchronized (admission) {
-                admission.onSessionClosed(session.node(), session.session());
-            }
-            sessions.remove(session.session());
-            newestSessions.remove(session.node(), from);
-            loop.post(new ManagerEvent.SessionClosed(session.node(), session.session()));
-            sharing.onSessionClosed(session.node(), session.session());
-        }
-    }
-
-    /// Returns a node's newest session with this manager. An older session may be on a broken connection.
-    Optional<NodeSession> sessionOf(Id<Node> node) {
-        return Optional.ofNullable(newestSessions.get(node));
     }
 
     /// Returns the leader's recent load measurements of a service, for autoscaling.
@@ -708,18 +394,10 @@ public final class ManagerRuntime implements AutoCloseable {
                     nodeLog.log(WARNING, "internal request refused", () -> "response=" + response);
                 }
             }
-            case ManagerEffect.Assign(Id<Node> _, String session, Assignments assignments) -> {
-                SessionOrders recipient = sessions.get(session);
-                if (recipient != null && recipient.last().isPresent()) {
-                    recipient
-                            .node()
-                            .send(Codec.BINARY.write(recipient.last().get().encode(session, assignments)));
-                }
-            }
-            case ManagerEffect.Grant grant -> liveness.send(grant);
-            case ManagerEffect.EndSession(Id<Node> _, String session, String reason) ->
-                Optional.ofNullable(sessions.get(session))
-                        .ifPresent(to -> to.node().close(reason));
+            case ManagerEffect.Assign(Id<Node> _, String session, Assignments assignments) ->
+                sessions.sendOrders(session, assignments);
+            case ManagerEffect.Grant grant -> sessions.liveness().send(grant);
+            case ManagerEffect.EndSession(Id<Node> _, String session, String reason) -> sessions.end(session, reason);
             case ManagerEffect.Survived(var fault) ->
                 nodeLog.log(
                         ERROR,
@@ -772,7 +450,7 @@ public final class ManagerRuntime implements AutoCloseable {
         watchdog.close();
         loop.close();
         pendingCommit.ifPresent(StallMonitor.TrackedOperation::close);
-        sharing.close();
+        sessions.close();
         blockingWork.shutdownNow();
     }
 }

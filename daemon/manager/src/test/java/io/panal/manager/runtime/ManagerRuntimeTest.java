@@ -130,7 +130,7 @@ class ManagerRuntimeTest {
     }
 
     private void sendToLeader(Upward message) {
-        runtime.onNodeMessage(session, Codec.BINARY.write(message));
+        runtime.sessions().onNodeMessage(session, Codec.BINARY.write(message));
     }
 
     /// Verifies that `isLeading` stays false until the actor has been notified of the election. `swarm init` sends
@@ -259,7 +259,7 @@ class ManagerRuntimeTest {
 
     @Test
     void aMessageAboutImagesWithoutContentIsNotRead() {
-        runtime.onNodeMessage(session, Codec.BINARY.write(Map.of("OfImages", Map.of())));
+        runtime.sessions().onNodeMessage(session, Codec.BINARY.write(Map.of("OfImages", Map.of())));
 
         assertThat(session.closed).singleElement().asString().contains("cannot be read");
     }
@@ -282,8 +282,8 @@ class ManagerRuntimeTest {
                         read.platform().os(),
                         read.engine().engineVersion()))
                 .containsOnly(" " + "a".repeat(254) + "...");
-        assertThat(ManagerRuntime.isValidNodeAddress("fe80::1%1")).isTrue();
-        assertThat(ManagerRuntime.isValidNodeAddress("fe80::1%" + "0".repeat(10_000)))
+        assertThat(NodeSessions.isValidNodeAddress("fe80::1%1")).isTrue();
+        assertThat(NodeSessions.isValidNodeAddress("fe80::1%" + "0".repeat(10_000)))
                 .isFalse();
     }
 
@@ -294,8 +294,8 @@ class ManagerRuntimeTest {
         byte[] hello = Codec.BINARY.write(new Upward.Hello(Managers.description(), "", "192.168.0.2:2377"));
         for (int i = 0; i <= Limits.DEFAULT.waitingRequests(); i++) {
             var next = new RecordingSession();
-            runtime.onNodeMessage(next, hello);
-            runtime.onSessionClosed(next);
+            runtime.sessions().onNodeMessage(next, hello);
+            runtime.sessions().onSessionClosed(next);
         }
 
         assertThat(runtime.execute(new Command.PartNode(HOSTILE_NODE), Duration.ofSeconds(1)))
@@ -331,7 +331,8 @@ class ManagerRuntimeTest {
         logger.setFilter(line -> !lines.add(line.getMessage()));
         try {
             for (int i = 0; i < 3; i++) {
-                runtime.onNodeMessage(session, Codec.BINARY.write(Map.of("marker\n".repeat(5000) + i, Map.of())));
+                runtime.sessions()
+                        .onNodeMessage(session, Codec.BINARY.write(Map.of("marker\n".repeat(5000) + i, Map.of())));
             }
         } finally {
             logger.setFilter(null);

@@ -7,7 +7,6 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.api.host.CreateContainer;
 import io.panal.api.model.ContainerSpec;
 import io.panal.api.model.Id;
-import io.panal.api.model.PortConfig;
 import io.panal.api.model.ServiceExtensions.Hook;
 import io.panal.api.model.ServiceExtensions.Hooks;
 import io.panal.api.model.Task;
@@ -23,14 +22,9 @@ import io.panal.containers.lifecycle.ContainerHooks;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.logs.KeptLogs;
 import io.panal.containers.plan.Container;
-import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.Health;
-import io.panal.containers.plan.MountPlan;
-import io.panal.containers.plan.NetworkPlan;
-import io.panal.containers.plan.Owner;
 import io.panal.containers.specification.Volumes;
-import io.panal.core.access.Stacks;
 import io.panal.core.agent.AgentEffect;
 import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Assignment;
@@ -39,12 +33,9 @@ import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.TaskRequests;
 import io.panal.kernel.system.Interrupts;
 import io.panal.network.dataplane.Dataplane;
-import io.panal.network.dataplane.FreePort;
 import io.panal.network.dataplane.Handshakes;
 import io.panal.network.local.LocalNetworks;
-import io.panal.network.plan.TaskNetwork;
 import io.panal.node.host.ContainerCreation;
-import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerVolumes;
 import io.panal.node.host.OneOffClients;
@@ -57,8 +48,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -88,7 +77,7 @@ public final class TaskExecutor implements AutoCloseable {
     /// Writes the tasks' secrets and configs to a tmpfs.
     private final TaskFiles files;
     /// Creates the tasks' containers.
-    private final ContainerCreation creation;
+    private final TaskContainers creation;
     /// This node's ID, description and runtime directory.
     private final TaskDirectories localNode;
     /// Receives the results of task operations, such as a start or an exit.
@@ -139,12 +128,12 @@ public final class TaskExecutor implements AutoCloseable {
         this.oneOffs = host.oneOffs();
         this.volumes = volumes;
         this.files = new TaskFiles(localNode.run().resolve("files"));
-        this.creation = new ContainerCreation(host);
         this.localNode = localNode;
         this.agent = agent;
         this.health = new TaskHealth(containers, network, agent, threads);
-        this.hooks = new TaskHooks(containers, creation);
+        this.hooks = new TaskHooks(containers, new ContainerCreation(host));
         this.inheritance = new InheritedVolumes(containers, containerVolumes, agent);
+        this.creation = new TaskContainers(host, dataplane, network, files, inheritance, localNode);
         this.load = new LoadReporter(containers, proxy.counter());
         this.requirements =
                 new HostRequirementWatch(new HostRequirementProbe(host)::isMet, HostRequirementWatch.SILENCE_TIMEOUT);
@@ -193,29 +182,8 @@ public final class TaskExecutor implements AutoCloseable {
     /// network attachments.
     public void reportExistingTasks() throws IOException {
         hooks.removeLeftovers();
-        List<AgentEvent.FoundTask> found = new ArrayList<>();
-        Set<String> connected = new TreeSet<>();
-        for (Container container : containers.list()) {
-            ContainerNetworks.registerWorkload(dataplane, container);
-            Optional<Owner.OfTask> task = container.plan().origin().task();
-            if (task.isEmpty()) {
-                // A container that has ended may be about to start again, and its networks must be attached
-                // before.
-                connected.add(TaskNetwork.standaloneId(container.id()));
-                continue;
-            }
-            // A reboot takes the namespace and the secrets of a prepared container, so the task is prepared again.
-            if (container.state() instanceof ContainerState.Created && removeUnstarted(task.get(), container)) {
-                continue;
-            }
-            if (!(container.state() instanceof ContainerState.Exited)) {
-                connected.add(task.get().task().value());
-            }
-            taskByContainer.put(container.id(), task.get().task());
-            found.add(describe(task.get(), container).withImage(describeImage(container, false)));
-        }
-        dataplane.detachAllExcept(connected);
-        networks.retainTasks(connected::contains);
+        List<AgentEvent.FoundTask> found = new ExistingTasks(containers, files).find(dataplane, networks);
+        found.forEach(foundTask -> taskByContainer.put(foundTask.containerId(), foundTask.task()));
         agent.accept(new AgentEvent.Found(found));
         inheritance.start();
         found.forEach(foundTask -> oneOffs.stopIfAbandoned(foundTask.containerId()));
@@ -226,77 +194,6 @@ public final class TaskExecutor implements AutoCloseable {
                 .filter(foundTask -> foundTask.condition() == AgentEvent.FoundTask.Condition.UNHEALTHY)
                 .forEach(foundTask ->
                         health.onHealthChanged(foundTask.task(), foundTask.containerId(), Health.Status.UNHEALTHY));
-    }
-
-    /// Removes a task's container that has never started, and returns whether that has worked.
-    private boolean removeUnstarted(Owner.OfTask owner, Container container) {
-        try {
-            containers.removeWithVolumes(container.id(), true);
-            files.remove(owner.task());
-            return true;
-        } catch (IOException refused) {
-            LOG.log(WARNING, "could not remove the prepared container task=" + owner.task(), refused);
-            return false;
-        }
-    }
-
-    /// Removes the containers of all tasks, running or not, with their logs and the volumes that no service keeps.
-    ///
-    /// @throws IOException the last failure, after all containers were tried
-    public static void removeAll(Containers containers) throws IOException {
-        Optional<IOException> refused = Optional.empty();
-        for (Container container : containers.list()) {
-            if (container.isOfTask()) {
-                try {
-                    containers.removeWithVolumes(container.id(), true);
-                } catch (IOException failed) {
-                    refused = Optional.of(failed);
-                }
-            }
-        }
-        containers.fences().onOrders(List.of());
-        containers.keptLogs().clear();
-        if (refused.isPresent()) {
-            throw refused.get();
-        }
-    }
-
-    /// Summarizes a task container found at startup, for the agent.
-    private AgentEvent.FoundTask describe(Owner.OfTask owner, Container container) {
-        Id<Task> task = owner.task();
-        List<PortConfig> ports = owner.ports();
-        return switch (container.state()) {
-            case ContainerState.Created _ ->
-                new AgentEvent.FoundTask(task, container.id(), AgentEvent.FoundTask.Condition.CREATED, 0, 0, ports);
-            case ContainerState.Running running ->
-                new AgentEvent.FoundTask(
-                        task, container.id(), TaskHealth.condition(container), running.pid(), 0, ports);
-            case ContainerState.Exited exited ->
-                new AgentEvent.FoundTask(task, container.id(), condition(task, exited), 0, exited.code(), ports);
-        };
-    }
-
-    /// Describes a container's image for the leader, which always needs the digest of a substitute.
-    private AgentEvent.ContainerImage describeImage(Container container, boolean needsDigest) {
-        boolean isSubstitute = containers.images().isSubstitute(container.image());
-        return new AgentEvent.ContainerImage(
-                needsDigest || isSubstitute ? container.image() : "",
-                isSubstitute,
-                containers.images().stackOf(container.image()));
-    }
-
-    /// Classifies why a task's container ended: an expired lease from the leader, host shutdown, OOM kill or
-    /// ordinary exit.
-    private AgentEvent.FoundTask.Condition condition(Id<Task> task, ContainerState.Exited exited) {
-        if (exited.code() != 0 && fences().hasLapsed(task)) {
-            return AgentEvent.FoundTask.Condition.LAPSED;
-        }
-        if (exited.withHost()) {
-            return AgentEvent.FoundTask.Condition.ENDED_WITH_HOST;
-        }
-        return exited.outOfMemory()
-                ? AgentEvent.FoundTask.Condition.OUT_OF_MEMORY
-                : AgentEvent.FoundTask.Condition.EXITED;
     }
 
     /// Reports the exit or health change of a task's container to the agent. Other events and other containers are
@@ -361,20 +258,6 @@ public final class TaskExecutor implements AutoCloseable {
         };
     }
 
-    /// Returns the assignment with a free host port for each published port that has no number yet.
-    private static Assignment allocateHostPorts(Assignment order) throws IOException {
-        List<PortConfig> ports = new ArrayList<>();
-        for (PortConfig desired : order.hostPorts()) {
-            boolean isOpen = desired.publishedPort() == 0;
-            ports.add(
-                    isOpen
-                            ? desired.withPublishedPort(
-                                    FreePort.of(desired.protocol().word()))
-                            : desired);
-        }
-        return order.withHostPorts(ports);
-    }
-
     /// Pulls a task's images, waits for the volumes, creates the container, and reports the result to the agent.
     private void prepare(Assignment order) {
         Id<Task> task = order.task();
@@ -400,13 +283,14 @@ public final class TaskExecutor implements AutoCloseable {
             PrioritySemaphore limit = containerVolumes.hasDriverOptions(mounts) ? mountLimit : runtimeLimit;
             limit.acquire();
             try {
-                Assignment numbered = allocateHostPorts(hooked);
-                String container = createContainer(numbered, image, inherited);
+                Assignment numbered = TaskContainers.allocateHostPorts(hooked);
+                String container = creation.create(numbered, image, inherited);
+                taskByContainer.put(container, task);
                 boolean isPinned =
                         ImageNames.hasDigest(TaskRequests.container(order).image());
                 AgentEvent.ContainerImage resolved = containers
                         .find(container)
-                        .map(created -> describeImage(created, !isPinned))
+                        .map(created -> ExistingTasks.describeImage(containers, created, !isPinned))
                         .orElse(AgentEvent.ContainerImage.UNKNOWN);
                 if (mounts.stream().anyMatch(mount -> mount.isBind() && !mount.readOnly())) {
                     // The path may lead to a share that the leader does not know yet.
@@ -440,57 +324,6 @@ public final class TaskExecutor implements AutoCloseable {
                             : hook.withImage(images.ensure(TaskImage.of(order).ofHook(hook.image()))));
         }
         return order.withHooks(desired.orElse(Hooks.NONE).withPreStart(before));
-    }
-
-    /// Prepares the parts that a create request cannot express, the task's secret files and network, and then
-    /// creates the container. Returns the container's ID.
-    ///
-    /// @param inherited the names of the anonymous volumes to take over, by mount target
-    private String createContainer(Assignment order, String image, Map<String, String> inherited)
-            throws IOException, InterruptedException {
-        CreateContainer request =
-                TaskRequests.of(order, localNode.node(), localNode.description().get());
-        String id = ContainerCreation.newId();
-        List<MountPlan> mounts = files.write(order, TaskRequests.container(order));
-        String requestedHostname = request.config().hostname();
-        String hostname = requestedHostname.isEmpty() ? id.substring(0, 12) : requestedHostname;
-        Optional<NetworkReconciler.TaskAttachment> attached =
-                order.onHost() ? Optional.empty() : Optional.of(network.attach(order, hostname));
-        var owner = new Owner.OfTask(
-                order.task(),
-                order.service().id(),
-                order.hostPorts(),
-                order.extensions().map(TaskExtensions::hooks).orElse(Hooks.NONE),
-                attached.map(NetworkReconciler.TaskAttachment::networks).orElse(List.of()),
-                order.mayShareShim()
-                        ? containers.sharedShim(Stacks.of(order.service().labels()), order.slot())
-                        : "",
-                order.service().isConfined(),
-                Stacks.of(order.service().labels()));
-        var created = creation.create(
-                request,
-                new ContainerCreation.Prepared(
-                        id,
-                        order.subject(localNode.node()).name(),
-                        owner,
-                        image,
-                        attached.map(network -> new NetworkPlan.Joined(
-                                network.sandbox().namespace().toString())),
-                        attached.map(network -> NetworkPlans.names(hostname, network.sandbox())),
-                        mounts),
-                inherited);
-        try {
-            inheritance.onCreated(order, created.container());
-        } catch (IOException failed) {
-            containers.removeWithVolumes(id, true);
-            throw failed;
-        }
-        created.warnings()
-                .forEach(reason ->
-                        LOG.log(INFO, () -> "option ignored task=%s reason=%s".formatted(order.task(), reason)));
-        taskByContainer.put(id, order.task());
-        ContainerNetworks.registerWorkload(dataplane, created.container());
-        return id;
     }
 
     /// Starts a task's container with the start hooks, and reports the outcome to the agent.
