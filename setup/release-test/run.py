@@ -153,7 +153,7 @@ def outside(options):
         attempt("fuzz", lambda: tests("fuzz", "FuzzTest", "-Dpanal.fuzz.seconds=600"), results)
     if "streams" in options.names:
         say("sending every stream over every route")
-        attempt("streams", lambda: tests("streams", "StreamsIT", "-Dpanal.streams=all"), results)
+        attempt("streams", lambda: tests("streams", "StreamsIT", "KilledStreamsIT", "-Dpanal.streams=all"), results)
     if "arm64" in options.names:
         attempt("arm64", lambda: check_arm64(options), results)
     if set(options.names) <= set(HOST_PARTS):

@@ -62,6 +62,12 @@ class SourcesTest {
     }
 
     @Test
+    void noTestDependsOnTheOneBefore() {
+        assertThat(linesWith(Pattern.compile("^ *@Test(Method|Class)Order"), "/src/test/java/"))
+                .isEmpty();
+    }
+
+    @Test
     void noFailureIsSwallowed() {
         assertThat(EMPTY_CATCH.matcher("} catch (IOException _) {\n        }\n").find())
                 .isTrue();
