@@ -13,6 +13,7 @@ from managers import PROGRAM, ROOT
 
 arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 arguments.add_argument("--sizes", default="1,10", help="multiples of the usual size")
+arguments.add_argument("--docker", metavar="DIR", help="DIR/bin has the docker client, with which four commands are compared")
 arguments.add_argument("--cidr", default="192.168.247.1/24")
 arguments.add_argument("--keep", action="store_true", help="wait for Enter before each swarm is removed")
 options = arguments.parse_args()
@@ -59,19 +60,21 @@ def run(script: str) -> str:
     return done.stdout.strip()
 
 
+def time_once(line: str) -> float:
+    began = time.monotonic()
+    run(line)
+    return time.monotonic() - began
+
+
 def time_line(line: str, rounds: int) -> float:
     """Returns the median time of a line, or NaN after printing its failure."""
-    times = []
-    for _ in range(rounds):
-        began = time.monotonic()
-        try:
-            run(line)
-        except RuntimeError as failure:
-            print(f"FAILED {failure}", file=sys.stderr, flush=True)
-            return math.nan
-        times.append(time.monotonic() - began)
-    print(f"{statistics.median(times):7.2f}  {line}", file=sys.stderr, flush=True)
-    return statistics.median(times)
+    try:
+        seconds = statistics.median(time_once(line) for _ in range(rounds))
+    except RuntimeError as failure:
+        print(f"FAILED {failure}", file=sys.stderr, flush=True)
+        return math.nan
+    print(f"{seconds:7.2f}  {line}", file=sys.stderr, flush=True)
+    return seconds
 
 
 def write_project(size: int) -> None:
@@ -107,6 +110,13 @@ def form_swarm() -> None:
         run(f"panal machine ssh {node} panal swarm join --token $(panal swarm join-token -q manager) {address}:2377")
 
 
+def compare_with_docker() -> None:
+    for words in ("service ls", "node ls", "stack ps shop", "service logs shop_web1"):
+        pairs = [(time_once(f"panal {words}"), time_once(f"{options.docker}/bin/docker {words}")) for _ in range(11)]
+        ours, theirs = map(statistics.median, zip(*pairs))
+        print(f"size {os.environ['SIZE']}, {words}: {ours:.3f} s, docker {theirs:.3f} s, ratio {ours / theirs:.1f}", flush=True)
+
+
 def follow_script() -> dict[str, float]:
     times = {}
     for line in SCRIPT:
@@ -118,6 +128,8 @@ def follow_script() -> dict[str, float]:
             times[line] = time_line(line, 3)
         elif line == "*":
             times.update((other, time_line(other, 3)) for other in list_unscripted())
+            if options.docker:
+                compare_with_docker()
     return times
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The dashboard in Chromium, for three real managers and simulated nodes. The steps:
 
-    load      from a link until the overview, the list of services and the map are painted, with an empty cache
+    load      from a link until each page of the menu, a stack's and a service's is painted, with an empty cache
     change    from a request that scales a service until its row shows that all its tasks run
     cost      CPU time of the managers without and with an open dashboard, at rest and during a crash loop
     slow      through a relay that delays each answer and event: what the page says, and when it shows a change
@@ -23,6 +23,9 @@ options.add_argument("--delays", default="1.2,3,10", help="in seconds")
 options.add_argument("--steps", default="load,change,cost,slow,faults")
 chosen = options.parse_args()
 PAGES = {"overview": ("", ".counts li"), "services": ("/services", "tbody tr"), "map": ("/map", "[data-task]")}
+with open(f"{ROOT}/clients/web/page/src/dashboard/sections.js") as table:
+    for path in [*re.findall(r"{ key: '(\w+)'(?!.*needsSession)", table.read()), "stacks/stack0", "services/stack0_service0"]:
+        PAGES.setdefault(path, ("/" + path, ".dashboard main:has(h1):not(:has(.page-empty .spinner))"))
 LIVE = ".freshness[data-state=live]"
 
 
@@ -38,7 +41,7 @@ def create(manager, name, replicas, **more):
 
 class Browser:
     def __init__(self):
-        self.process = subprocess.Popen(["node", f"{ROOT}/web/page/test/watching.mjs"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen(["node", f"{ROOT}/clients/web/page/test/watching.mjs"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
     def tell(self, **words):
         print(json.dumps(words), file=self.process.stdin, flush=True)
