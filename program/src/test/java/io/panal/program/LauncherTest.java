@@ -101,6 +101,22 @@ class LauncherTest {
     }
 
     @Test
+    void javaGetsNoClosedStandardStream() throws IOException, InterruptedException {
+        build("one");
+        Path program = sourceTree().resolve("panal");
+        Path seen = testDirectory.resolve("seen");
+        Files.writeString(
+                testDirectory.resolve("jdk/bin/java"),
+                "#!/bin/sh\ncd /proc/$$/fd; streams=$(readlink 0 1 2); echo $streams >" + seen);
+        var closing = new ProcessBuilder("sh", "-c", "exec $0 version <&- >&- 2>&-", program.toString());
+        closing.environment().put("JAVA_HOME", testDirectory.resolve("jdk").toString());
+
+        assertThat(closing.start().waitFor()).isZero();
+
+        assertThat(seen).hasContent("/dev/null /dev/null /dev/null");
+    }
+
+    @Test
     void aBuildOfTheSameContentReusesTheStoredProgram() throws IOException, InterruptedException {
         Path first = build("one");
         Files.createFile(first.resolve("seen"));

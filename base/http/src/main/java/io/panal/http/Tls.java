@@ -33,7 +33,7 @@ public record Tls(Optional<Path> authority, Path certificate, Path key) {
     /// @throws IOException if a file is unreadable or has the wrong content
     SslContext context() throws IOException {
         return context(
-                TlsContexts.keys(certificate, key),
+                TlsContexts.checkedKeys(certificate, key),
                 authority.isPresent() ? Pem.certificates(authority.get()) : List.of());
     }
 

@@ -118,6 +118,20 @@ class StackBuildsIT {
     }
 
     @Test
+    void differentBuildsUnderOneNameAreRefused() {
+        writeServices("clash", """
+                one: {<<: *s, image: clash, build: .}
+                two: {<<: *s, image: clash, build: {context: ., args: {V: other}}}""");
+        write("clash", "Dockerfile", "FROM busybox\nARG V=base\nENV V=$V");
+
+        ProcessResult refused = attempt("clash", "panal stack deploy");
+
+        assertThat(refused.status()).isOne();
+        assertThat(refused.err()).contains("the services one and two build different images");
+        assertThat(run("clash", "panal service ls")).doesNotContain("clash");
+    }
+
+    @Test
     void aGrowingFileThatNoStepReadsIsNeitherSentNorWatched() {
         writeServices("growing", "web: {<<: *s, build: .}");
         write("growing", "Dockerfile", "FROM busybox\nCOPY src /src");

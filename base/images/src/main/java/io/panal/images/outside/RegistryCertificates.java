@@ -7,10 +7,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,28 +93,9 @@ record RegistryCertificates(List<CertificateFile> caFiles, List<Pair> clients) {
             throw new IOException("the file contains no certificate in PEM form");
         }
         PrivateKey key = Pem.key(pair.key().text());
-        if (!isKeyPair(key, chain.getFirst().getPublicKey())) {
+        if (!TlsContexts.isKeyPair(key, chain.getFirst().getPublicKey())) {
             throw new IOException("private key does not match public key");
         }
         return new TlsContexts.CertifiedKey(chain, key);
-    }
-
-    /// Returns whether a private key matches a certificate's public key, by signing and verifying. With the wrong
-    /// key, the server would close the connection without an explanation.
-    private static boolean isKeyPair(PrivateKey key, PublicKey certified) {
-        try {
-            Signature signature = Signature.getInstance(
-                    switch (key.getAlgorithm()) {
-                        case "RSA" -> "SHA256withRSA";
-                        case "EC" -> "SHA256withECDSA";
-                        default -> key.getAlgorithm();
-                    });
-            signature.initSign(key);
-            byte[] signed = signature.sign();
-            signature.initVerify(certified);
-            return signature.verify(signed);
-        } catch (GeneralSecurityException _) {
-            return false;
-        }
     }
 }

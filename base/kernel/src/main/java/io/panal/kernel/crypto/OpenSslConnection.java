@@ -132,8 +132,19 @@ public final class OpenSslConnection implements Closeable {
             case SSL_ERROR_WANT_READ -> 0;
             case SSL_ERROR_ZERO_RETURN -> -1;
             default ->
-                throw new SSLException("tls: " + ssl.callForText("ERR_reason_error_string", ssl.call("ERR_get_error")));
+                throw new SSLException(describe(ssl.callForText("ERR_reason_error_string", ssl.call("ERR_get_error"))));
         };
+    }
+
+    /// In TLS 1.3, a server's refusal of the client arrives only at the first read.
+    private String describe(String reason) {
+        String server = plain.getInetAddress().getHostAddress();
+        if (reason.endsWith("alert certificate required")) {
+            return "tls: %s requires a client certificate with its key, and got none".formatted(server);
+        }
+        return reason.matches(".*alert .*(certificate|unknown ca).*")
+                ? "tls: %s refuses this client's certificate (%s)".formatted(server, reason)
+                : "tls: the connection to %s has failed (%s)".formatted(server, reason);
     }
 
     private synchronized int decrypt(byte[] into, int start, int length) throws IOException {

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +54,41 @@ public final class TlsContexts {
     /// Creates a key manager that presents the certificate chain of one PEM file, with the private key of another.
     public static KeyManager keys(Path chain, Path key) throws IOException {
         return keys(Pem.certificates(chain), Pem.key(Files.readString(key, StandardCharsets.ISO_8859_1)));
+    }
+
+    /// Like [#keys(Path, Path)], for a user's files: checks that they belong together, and names a wrong one.
+    public static KeyManager checkedKeys(Path chain, Path key) throws IOException {
+        List<X509Certificate> certificates = Pem.certificates(chain);
+        String text = Files.readString(key, StandardCharsets.ISO_8859_1);
+        PrivateKey privateKey;
+        try {
+            privateKey = Pem.key(text);
+        } catch (IOException unusable) {
+            throw new IOException(key + ": " + unusable.getMessage(), unusable);
+        }
+        if (!isKeyPair(privateKey, certificates.getFirst().getPublicKey())) {
+            throw new IOException("the private key %s does not match the certificate %s".formatted(key, chain));
+        }
+        return keys(certificates, privateKey);
+    }
+
+    /// Returns whether a private key matches a certificate's public key, by signing and verifying. With the wrong
+    /// key, the server would close the connection without an explanation.
+    public static boolean isKeyPair(PrivateKey key, PublicKey certified) {
+        try {
+            Signature signature = Signature.getInstance(
+                    switch (key.getAlgorithm()) {
+                        case "RSA" -> "SHA256withRSA";
+                        case "EC" -> "SHA256withECDSA";
+                        default -> key.getAlgorithm();
+                    });
+            signature.initSign(key);
+            byte[] signed = signature.sign();
+            signature.initVerify(certified);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
     }
 
     /// Creates a key manager that presents one certificate chain with the matching private key.

@@ -121,6 +121,24 @@ class OpenSslClientTest {
     }
 
     @Test
+    void aClientWithoutItsKeyIsToldSo() throws IOException {
+        Files.delete(client.key());
+        accept(serverKey);
+
+        assertThatThrownBy(client.connect(clientEnd, "node").orElseThrow().input()::read)
+                .hasMessageContaining("127.0.0.1 requires a client certificate");
+    }
+
+    @Test
+    void aKeyOfAnotherCertificateIsRefusedWithBothFiles() throws IOException {
+        Files.writeString(client.key(), Pem.text(serverKey.key()));
+
+        assertThat(client.connect(clientEnd, "node")).isEmpty();
+        assertThatThrownBy(() -> TlsContexts.checkedKeys(client.certificate(), client.key()))
+                .hasMessageContainingAll("key.pem does not match", "cert.pem");
+    }
+
+    @Test
     void aForgedRecordFailsTheRead() throws Exception {
         OpenSslConnection connection = connect();
         byte[] record = new byte[5 + 32];

@@ -122,8 +122,17 @@ final class StackImages {
     /// Builds the images one after another, and returns the digest and platform by image name.
     Map<String, Optional<RegistryImage>> buildAll() throws CommandFailure {
         Map<String, Optional<RegistryImage>> images = new TreeMap<>();
+        Map<String, ImageBuild> firstBuilds = new HashMap<>();
         for (ImageBuild build : inputs.keySet()) {
-            images.put(build.image(), Optional.of(build(build).image()));
+            RegistryImage image = build(build).image();
+            ImageBuild first = firstBuilds.computeIfAbsent(build.image(), _ -> build);
+            if (!build(first).image().digest().equals(image.digest())) {
+                throw failure(
+                        build,
+                        "the services %s and %s build different images under this name: give each its own `image`"
+                                .formatted(first.service(), build.service()));
+            }
+            images.put(build.image(), Optional.of(image));
         }
         return images;
     }

@@ -33,7 +33,7 @@ final class TlsSockets {
         try {
             boolean hasKey = Files.exists(tls.certificate()) && Files.exists(tls.key());
             return TlsContexts.of(
-                    hasKey ? Optional.of(TlsContexts.keys(tls.certificate(), tls.key())) : Optional.empty(),
+                    hasKey ? Optional.of(TlsContexts.checkedKeys(tls.certificate(), tls.key())) : Optional.empty(),
                     tls.verify() ? TlsContexts.trusting(Pem.certificates(tls.ca())) : TlsContexts.trustingAnyone());
         } catch (IOException unusable) {
             throw new UnreachableException(
