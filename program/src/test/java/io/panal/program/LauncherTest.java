@@ -108,7 +108,7 @@ class LauncherTest {
         Files.writeString(
                 testDirectory.resolve("jdk/bin/java"),
                 "#!/bin/sh\ncd /proc/$$/fd; streams=$(readlink 0 1 2); echo $streams >" + seen);
-        var closing = new ProcessBuilder("sh", "-c", "exec $0 version <&- >&- 2>&-", program.toString());
+        var closing = new ProcessBuilder("sh", "-c", "exec \"$0\" version <&- >&- 2>&-", program.toString());
         closing.environment().put("JAVA_HOME", testDirectory.resolve("jdk").toString());
 
         assertThat(closing.start().waitFor()).isZero();

@@ -70,7 +70,10 @@ public final class OpenSslConnection implements Closeable {
         return new BlockInput() {
             @Override
             public int read(byte[] into, int start, int length) throws IOException {
-                while (length > 0) {
+                if (length == 0) {
+                    return 0;
+                }
+                while (true) {
                     int count = decrypt(into, start, Math.min(length, BUFFER_BYTES));
                     if (count != 0) {
                         return count;
@@ -80,7 +83,6 @@ public final class OpenSslConnection implements Closeable {
                         return -1;
                     }
                 }
-                return 0;
             }
 
             @Override
