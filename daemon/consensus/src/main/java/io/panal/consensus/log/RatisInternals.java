@@ -3,15 +3,18 @@ package io.panal.consensus.log;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/// Invokes operations by reflection for which Ratis 3.3.0 has no public methods. Each operation holds the
-/// division's monitor, as Ratis does.
+/// Invokes operations by reflection for which Ratis 3.3.0 has no public methods. An operation holds the
+/// division's monitor where Ratis does.
 final class RatisInternals {
     private static final System.Logger LOG = System.getLogger(RatisInternals.class.getName());
 
@@ -86,6 +89,21 @@ final class RatisInternals {
         } else if (MemberList.voters(division, 0).isSettled()) {
             Class<?> progress = Class.forName(leader.getClass().getName() + "$BootStrapProgress");
             method(addition, "fail", progress).invoke(addition, progress.getEnumConstants()[0]);
+        }
+    }
+
+    /// Lets the member close although a committed entry cannot be applied. If another thread closes it at that
+    /// moment, Ratis 3.3.1 would spin for ever, waiting for that entry.
+    static void abandonUnappliedEntries(RaftServer server, RaftGroupId group) {
+        try {
+            RaftServer.Division division = server.getDivision(group);
+            Object state = method(division, "getState").invoke(division);
+            Object updater = method(state, "getStateMachineUpdater").invoke(state);
+            Field field = updater.getClass().getDeclaredField("stopIndex");
+            field.setAccessible(true);
+            AtomicReference.class.getMethod("set", Object.class).invoke(field.get(updater), -1L);
+        } catch (IOException | ReflectiveOperationException changed) {
+            LOG.log(WARNING, () -> "the log may not close reason=" + changed);
         }
     }
 

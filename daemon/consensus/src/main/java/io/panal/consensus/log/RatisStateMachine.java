@@ -312,6 +312,7 @@ final class RatisStateMachine extends BaseStateMachine {
             return CompletableFuture.completedFuture(response);
         } catch (IOException | RuntimeException | Error e) {
             // Ratis would treat a failed future as applied; only an exception here stops the member.
+            RatisInternals.abandonUnappliedEntries(getServer().join(), getGroupId());
             events.onFatalFailure("entry " + entry.getIndex() + " cannot be applied: " + e);
             throw new IllegalStateException("entry " + entry.getIndex() + " cannot be applied", e);
         }

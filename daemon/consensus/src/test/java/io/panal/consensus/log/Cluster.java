@@ -60,6 +60,7 @@ final class Cluster implements AutoCloseable {
         private final List<String> entries = new ArrayList<>();
         private final Runnable beforeApply;
         volatile boolean failsToApply;
+        volatile Runnable beforeFailure = () -> {};
 
         /// Creates an empty state machine.
         ///
@@ -72,6 +73,7 @@ final class Cluster implements AutoCloseable {
         public synchronized void apply(long term, long index, byte[] entry) {
             beforeApply.run();
             if (failsToApply) {
+                beforeFailure.run();
                 throw new IllegalStateException("cannot apply");
             }
             entries.add(new String(entry, StandardCharsets.UTF_8).stripTrailing());

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -308,6 +309,30 @@ class ConsensusTest {
         a.consensus.submit(a.term, bytes("x"), _ -> {});
         Cluster.await("the failure", () -> a.events.stream().anyMatch(event -> event.startsWith("failed")));
         assertThat(a.events).contains("lost");
+    }
+
+    @Test
+    void aMemberClosesAlthoughItsLastEntryFailsMeanwhile() throws Exception {
+        MemberUnderTest a = cluster.bootstrap("a");
+        var applying = new Semaphore(0);
+        var closing = new Semaphore(0);
+        a.state.beforeFailure = () -> {
+            applying.release();
+            closing.acquireUninterruptibly();
+        };
+        a.state.failsToApply = true;
+        a.consensus.submit(a.term, bytes("x"), _ -> {});
+        applying.acquire();
+
+        Thread closer = Thread.ofPlatform().daemon().start(a.consensus::close);
+        Cluster.await(
+                "Ratis's wait for the entry",
+                () -> Thread.getAllStackTraces().values().stream()
+                        .flatMap(Arrays::stream)
+                        .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin")));
+        closing.release();
+
+        Cluster.await("the end", () -> !closer.isAlive());
     }
 
     @Test
