@@ -113,7 +113,7 @@ def form_swarm() -> None:
 def compare_with_docker() -> None:
     for words in ("service ls", "node ls", "stack ps shop", "service logs shop_web1"):
         pairs = [(time_once(f"panal {words}"), time_once(f"{options.docker}/bin/docker {words}")) for _ in range(11)]
-        ours, theirs = map(statistics.median, zip(*pairs))
+        ours, theirs = (statistics.median(pair[side] for pair in pairs) for side in (0, 1))
         print(f"size {os.environ['SIZE']}, {words}: {ours:.3f} s, docker {theirs:.3f} s, ratio {ours / theirs:.1f}", flush=True)
 
 
