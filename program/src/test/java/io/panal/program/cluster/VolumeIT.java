@@ -180,7 +180,9 @@ class VolumeIT {
         Eventually.awaitMatch("another owner", this::owner, now -> !now.equals(source));
         assertAllRows();
         assertThat(place.docker(source, "volume", "ls", "-q").requireSuccess()).contains("shop_db.moved-");
-        assertThat(place.docker(owner(), "volume", "prune", "--all", "--force").requireSuccess())
+        assertThat(place.docker(owner(), "volume", "prune", "--all", "--force")
+                        .requireSuccess()
+                        .lines())
                 .doesNotContain("shop_db");
         place.docker("one", "node", "update", "--availability", "active", source)
                 .requireSuccess();

@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class LibSsl {
     private static final long OPENSSL_INIT_NO_ATEXIT = 0x80000;
 
-    /// Empty if the library is not installed.
+    /// Empty if the library is not installed, or if the JVM allows no native access.
     static final Optional<LibSsl> INSTALLED = load();
 
     private final SymbolLookup library;
@@ -40,7 +40,7 @@ final class LibSsl {
             var ssl = new LibSsl(SymbolLookup.libraryLookup("libssl.so.3", Arena.global()));
             // OpenSSL's clean-up at the exit would free what other threads still use.
             return ssl.succeeds("OPENSSL_init_ssl", OPENSSL_INIT_NO_ATEXIT) ? Optional.of(ssl) : Optional.empty();
-        } catch (IllegalArgumentException _) {
+        } catch (IllegalArgumentException | IllegalCallerException _) {
             return Optional.empty();
         }
     }
