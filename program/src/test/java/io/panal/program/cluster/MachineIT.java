@@ -205,13 +205,13 @@ class MachineIT {
 
     @Test
     void removalLeavesNothingOnTheHost() throws IOException {
-        try (MachineFixture own = MachineFixture.make()) {
-            own.create("solo");
-            String key = own.key();
-            String network = hex(own.network() + "0").substring(0, 6);
-            long process = own.initPid("solo");
+        try (MachineFixture alone = MachineFixture.make()) {
+            alone.create("solo");
+            String key = alone.key();
+            String network = hex(alone.network() + "0").substring(0, 6);
+            long process = alone.initPid("solo");
 
-            own.machine("rm", "-y", "solo").requireSuccess();
+            alone.machine("rm", "-y", "solo").requireSuccess();
 
             Eventually.untilAsserted(
                     () -> assertThat(Path.of("/proc/" + process)).doesNotExist());
@@ -219,11 +219,11 @@ class MachineIT {
                     assertThat(interfaces()).noneMatch(name -> name.startsWith("panal") && name.contains(network)));
             assertThat(Commands.run("nft", "list", "tables").requireSuccess()).doesNotContain("panal_" + network);
             assertThat(Files.readString(Path.of("/proc/mounts")))
-                    .doesNotContain(own.storage().toString());
+                    .doesNotContain(alone.storage().toString());
             assertThat(cgroups()).noneMatch(group -> group.endsWith(key));
             assertThat(Path.of("/run", key)).doesNotExist();
-            assertThat(own.storage().resolve("machines")).doesNotExist();
-            assertThat(own.machine("ls", "-q").requireSuccess()).isEmpty();
+            assertThat(alone.storage().resolve("machines")).doesNotExist();
+            assertThat(alone.machine("ls", "-q").requireSuccess()).isEmpty();
         }
     }
 

@@ -1,6 +1,6 @@
 package io.panal.cli.doctor;
 
-import io.panal.api.host.RuntimeRelease;
+import io.panal.kernel.system.RuntimeRelease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

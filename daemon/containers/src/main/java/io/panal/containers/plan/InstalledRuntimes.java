@@ -2,7 +2,7 @@ package io.panal.containers.plan;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.panal.api.host.RuntimeRelease;
+import io.panal.kernel.system.RuntimeRelease;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.panal.api.host;
+package io.panal.kernel.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.panal.api.host;
+package io.panal.kernel.system;
 
 import java.util.List;
 import java.util.Optional;
