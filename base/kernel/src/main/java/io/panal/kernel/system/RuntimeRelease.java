@@ -13,6 +13,8 @@ import java.util.regex.Pattern;
 public record RuntimeRelease(String program, String version) {
     private static final Pattern PRINTED = Pattern.compile("(runc|crun) version (([0-9]+(?:\\.[0-9]+)+)\\S*)");
 
+    /// A published fault of one runtime.
+    ///
     /// @param affected a regular expression for the start of each version that lacks the fix
     private record Advisory(String id, String program, String affected) {}
 

@@ -76,7 +76,7 @@ final class Proposals {
 
     /// Returns when the empty batch is due; empty if none is needed, or if it is in flight.
     Optional<Instant> wakeAt() {
-        return barrierAt.filter(_ -> inFlight.isEmpty());
+        return inFlight.isEmpty() ? barrierAt : Optional.empty();
     }
 
     /// Proposes the empty batch if it is due.
