@@ -1,4 +1,4 @@
-package src.main.java.io.panal.bench;
+package io.panal.bench;
 
 import io.panal.api.codec.Codec;
 import io.panal.api.model.Task;

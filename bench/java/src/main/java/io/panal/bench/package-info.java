@@ -2,4 +2,4 @@
 /// and runs this package.
 ///
 /// **Invariant:** the benchmarks run core's real code with simulated time, and no other part of Panal.
-package src.main.java.io.panal.bench;
+package io.panal.bench;
