@@ -160,7 +160,8 @@ public final class CommandWarmUp {
         }
     }
 
-    /// Runs `node ls` against a fake daemon over TLS, with the environment variables of `panal machine env`.
+    /// Loads the classes of a command over TLS: by a handshake of OpenSSL, or without that library by `node ls`
+    /// against a fake daemon.
     ///
     /// @param certificates a machine's certificate directory
     public static void runOverTls(Path certificates) throws IOException {

@@ -333,6 +333,32 @@ class ReleaseSymptomsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"web, 1", "web, 8", "web:2, 1", "web:2, 8"})
+    void aDeploymentDoesNotSucceedBetweenTwoCrashesOfAnUnchangedService(String image, int secondsToCrash) {
+        String file = "services: {app: {image: '%s'}, worker: {image: late}}";
+        swarm.images().configure("late", new ImageBehaviour.Script.Exits(3, Duration.ofSeconds(secondsToCrash)));
+        assertThat(client.deploy(file.formatted("web"), "--detach")).isZero();
+        world.advance(Duration.ofMinutes(1));
+
+        assertThat(client.deploy(file.formatted(image), "--timeout", "3m")).isEqualTo(1);
+
+        assertThat(client.takeOutput()).contains("shop_worker", "exit (3)");
+    }
+
+    @Test
+    void aDeploymentSucceedsOnceACrashLoopHasEnded() {
+        String file = "services: {worker: {image: late}}";
+        swarm.images().configure("late", new ImageBehaviour.Script.Exits(3, Duration.ofSeconds(8)));
+        assertThat(client.deploy(file, "--detach")).isZero();
+        world.advance(Duration.ofMinutes(1));
+        swarm.images().reset("late");
+
+        assertThat(client.deploy(file)).isZero();
+
+        assertThat(client.takeOutput()).contains("Stack shop runs").doesNotContain("Problem");
+    }
+
     @Test
     void aDeploymentAwaitsItsRollbackAndBlamesNoEarlierRelease() {
         swarm.images().configure("crash", new ImageBehaviour.Script.Exits(3, Duration.ofSeconds(1)));

@@ -94,7 +94,7 @@ final class HostChecks {
                 ? List.of()
                 : List.of(
                         new Finding(
-                                "%s %s lets a hostile image or container escape to this host (%s), unless your distribution has added the fixes without naming them"
+                                "%s %s may let a hostile image or container change this host or its files (%s), unless your distribution has added the fixes without naming them"
                                         .formatted(
                                                 program, release.orElseThrow().version(), String.join(", ", unfixed)),
                                 "install runc 1.2.8, 1.3.3, 1.4.0 or a later one of these series: from your distribution, or as /usr/local/sbin/runc from runc's releases; or install crun 1.32 or later; then restart the daemon; until then, run only images that you trust"));

@@ -347,8 +347,8 @@ public final class Rollout {
                 .format(message);
     }
 
-    /// Returns whether all tasks of a service run, and for a changed service, have run for the whole monitoring
-    /// period.
+    /// Returns whether all tasks of a service run and none is in a crash loop, and for a changed service, whether
+    /// they have run for the whole monitoring period.
     private boolean isStable(ServiceView service, ProgressState state) {
         String name = service.name();
         if (!state.isDone()) {
@@ -357,7 +357,7 @@ public final class Rollout {
         }
         boolean isJob = service.hasJobStatus() && state.running() > 0;
         if (isJob || !changed.contains(name)) {
-            return true;
+            return isJob || !isCrashLooping(service);
         }
         long monitor = service.spec().updateConfig().monitorNanos();
         Duration period = monitor == 0 ? DEFAULT_MONITOR_PERIOD : Duration.ofNanos(monitor);
@@ -365,7 +365,16 @@ public final class Rollout {
             period = ROUTE_MONITOR_MIN;
         }
         Duration since = convergedSince.computeIfAbsent(name, _ -> session.monotonicTime());
-        return !isUpdating(service) && session.monotonicTime().minus(since).compareTo(period) >= 0;
+        return !isUpdating(service)
+                && !isCrashLooping(service)
+                && session.monotonicTime().minus(since).compareTo(period) >= 0;
+    }
+
+    /// Returns whether a replica is in a crash loop, although its task may run at this moment.
+    private static boolean isCrashLooping(ServiceView service) {
+        return service.condition()
+                .filter(condition -> !condition.looping().isEmpty())
+                .isPresent();
     }
 
     /// Returns the first line of the error message, which says what runs now.

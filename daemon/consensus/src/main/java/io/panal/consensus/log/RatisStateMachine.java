@@ -311,9 +311,9 @@ final class RatisStateMachine extends BaseStateMachine {
             requestSnapshotIfDue(entry.getIndex());
             return CompletableFuture.completedFuture(response);
         } catch (IOException | RuntimeException | Error e) {
-            // Ratis would treat a failed future as applied; only an exception here stops the member.
             RatisInternals.abandonUnappliedEntries(getServer().join(), getGroupId());
             events.onFatalFailure("entry " + entry.getIndex() + " cannot be applied: " + e);
+            // Ratis would treat a failed future as applied; only an exception here stops the member.
             throw new IllegalStateException("entry " + entry.getIndex() + " cannot be applied", e);
         }
     }
