@@ -31,6 +31,12 @@ public enum RouteText implements ReasonKind {
     NAME_ELSEWHERE(
             "{} points to {}, which is no node: it {+}. Behind a CDN or NAT, see panal route settings --dns or --check-names=false",
             "$1 apunta a $2, que no es un nodo («$3»). Tras una CDN o NAT, mira panal route settings --dns o --check-names=false"),
+    RECORD_WOULD_HIDE(
+            "give {} its own DNS record: DNS-01 would hide the address that it gets from a wildcard record. Or see panal route settings --wildcards",
+            "crea un registro DNS propio para $1: DNS-01 ocultaría la dirección que recibe de un registro comodín. O mira panal route settings --wildcards"),
+    RECORD_WOULD_HIDE_AFTER_HTTP(
+            "DNS-01 would hide the address of {} until it has its own DNS record, and HTTP-01 has failed: {+}",
+            "DNS-01 ocultaría la dirección de $1 hasta que tenga su propio registro DNS, y HTTP-01 ha fallado («$2»)"),
     CERTIFICATE_EXPIRED("the certificate has expired", "el certificado ha caducado"),
     CERTIFICATE_EXPIRES(
             "your certificate expires soon: create a new secret, and name it in the service's label",

@@ -4,6 +4,7 @@ import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.api.model.Certificate;
+import io.panal.api.reason.RouteText;
 import io.panal.api.text.Printable;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
@@ -52,9 +53,10 @@ record AcmeJobs(View view, CertificateIssuer.Log log, TokenFetcher.Resolver reso
     void obtain(CertificatePlan.Job job) throws IOException, InterruptedException {
         Certificate present = job.present();
         String host = present.host();
+        Optional<DnsChallenges.Placement> placement = Optional.empty();
         try (AcmeClient client = client()) {
             DnsChallenges dns = DnsChallenges.of(view);
-            Optional<DnsChallenges.Placement> placement = dns.locateRecord(host);
+            placement = dns.locateRecord(host);
             if (!canContinueOrder(job, placement)) {
                 discardOrder(job, client);
                 Optional<Certificate.TxtRecord> txtRecord = chooseChallenge(job, placement);
@@ -78,10 +80,16 @@ record AcmeJobs(View view, CertificateIssuer.Log log, TokenFetcher.Resolver reso
             if (refused.endsOrder) {
                 removeRecord(present);
             }
+            boolean hasAvoidedDns = placement
+                            .filter(DnsChallenges.Placement::hidesNames)
+                            .isPresent()
+                    && present.order().filter(order -> order.record().isEmpty()).isPresent();
             storeFailure(
                     new CertificatePlan.Job(
                             refused.endsOrder ? present.withOrder(Optional.empty()) : present, job.source()),
-                    refused,
+                    hasAvoidedDns
+                            ? new IOException(RouteText.RECORD_WOULD_HIDE_AFTER_HTTP.format(host, refused.getMessage()))
+                            : refused,
                     true,
                     refused.retryAt);
         } catch (IOException unfinished) {
@@ -127,7 +135,7 @@ record AcmeJobs(View view, CertificateIssuer.Log log, TokenFetcher.Resolver reso
     }
 
     /// Chooses between DNS-01 and HTTP-01, and tests the name for the latter. A record that would hide the host's
-    /// address is used only if HTTP-01 cannot work.
+    /// address is used only to keep a certificate from expiring.
     ///
     /// @return the record for DNS-01; empty for HTTP-01
     private Optional<Certificate.TxtRecord> chooseChallenge(
@@ -143,8 +151,11 @@ record AcmeJobs(View view, CertificateIssuer.Log log, TokenFetcher.Resolver reso
         if (placement.get().hidesNames()) {
             boolean wasRefused =
                     job.lastFailure().filter(Certificate.Failure::isCounted).isPresent();
-            if (!host.startsWith("*.") && !wasRefused && passesPrecheck(host)) {
+            if (!host.startsWith("*.") && !(wasRefused && isLastResort(job)) && passesPrecheck(host)) {
                 return Optional.empty();
+            }
+            if (!isLastResort(job)) {
+                throw new IOException(RouteText.RECORD_WOULD_HIDE.format(host.replace("*.", "")));
             }
             LOG.log(
                     WARNING,

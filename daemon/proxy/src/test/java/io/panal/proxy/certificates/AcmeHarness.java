@@ -227,4 +227,14 @@ abstract class AcmeHarness implements CertificateIssuer.Log {
                 .map(Certificate.Failure::why)
                 .orElseGet(() -> stored.issued().orElseThrow().issuer());
     }
+
+    /// Gives a host a certificate of the CA that ends after this time.
+    void storeCertificate(String host, Duration left) throws Exception {
+        String pem = new LocalCa(view.issuer().orElseThrow())
+                .issue(host, Instant.now())
+                .pem();
+        put(stored(host)
+                .withIssued(new Certificate.Issued(
+                        ca.directory(), pem, "CA", Instant.now().plus(left), Certificate.Renewal.NEVER)));
+    }
 }

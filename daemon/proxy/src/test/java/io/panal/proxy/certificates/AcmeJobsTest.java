@@ -139,15 +139,7 @@ class AcmeJobsTest extends AcmeHarness {
     void theLeadersOwnTestDoesNotLetACertificateExpire() throws Exception {
         configureZone("other.example.net");
         for (int days : List.of(20, 6)) {
-            put(stored(HOST)
-                    .withIssued(new Certificate.Issued(
-                            ca.directory(),
-                            new LocalCa(view.issuer().orElseThrow())
-                                    .issue(HOST, Instant.now())
-                                    .pem(),
-                            "CA",
-                            Instant.now().plus(Duration.ofDays(days)),
-                            Certificate.Renewal.NEVER)));
+            storeCertificate(HOST, Duration.ofDays(days));
             assertThat(obtain(HOST)).contains("does not resolve");
 
             obtain(HOST);

@@ -22,8 +22,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Resolver;
 import org.xbill.DNS.Section;
+import org.xbill.DNS.TSIG;
 import org.xbill.DNS.Type;
+import org.xbill.DNS.Update;
 
 /// Tests where the records of DNS-01 go, and how long the leader waits for them.
 @Timeout(120)
@@ -89,11 +92,33 @@ class DnsChallengesTest extends AcmeHarness {
     }
 
     @Test
-    void aKeyThatMayChangeOnlyTheChallengesNameStillWorks() throws Exception {
+    void aKeyThatMayChangeOnlyTheChallengesNameWorksOnceTheNameHasARecord() throws Exception {
+        var update = new Update(Name.fromString("example.net."));
+        update.add(Name.fromString("shop.wild.example.net."), Type.A, 1, "192.0.2.1");
+        Resolver administrator = DnsLookups.resolver(knot);
+        administrator.setTSIGKey(new TSIG(TSIG.HMAC_SHA256, "panal", KEY));
         rfc2136 = rfc2136.replace("KEY=panal", "KEY=narrow");
         configureZone("example.net");
+        assertThat(obtain("shop.wild.example.net")).startsWith("give shop.wild.example.net its own DNS record");
+        assertThat(logged).isEmpty();
+
+        assertThat(administrator.send(update).getRcode()).isZero();
 
         assertThat(obtain("shop.wild.example.net")).contains("Pebble");
+    }
+
+    @ParameterizedTest(name = "{0}, {1} days before its end")
+    @CsvSource({"shop.dyn, 20, false", "shop.dyn, 6, true", "*.shop.dyn, 20, false", "*.shop.dyn, 6, true"})
+    void aRenewalHidesANameOnlyToKeepItsCertificateFromExpiring(String name, int days, boolean isRenewed)
+            throws Exception {
+        String host = name + ".example.net";
+        configureZone("dyn.example.net");
+        storeCertificate(host, Duration.ofDays(days));
+        assertThat(obtain(host)).startsWith("give shop.dyn.example.net its own DNS record");
+
+        assertThat(obtain(host)).contains(isRenewed ? "Pebble" : "its own DNS record");
+
+        assertThat(logged.isEmpty()).isEqualTo(!isRenewed);
     }
 
     @Test
@@ -112,6 +137,11 @@ class DnsChallengesTest extends AcmeHarness {
         proxy.start();
         try {
             assertThat(obtain("shop.dyn.example.net")).contains("Pebble");
+            storeCertificate("private.dyn.example.net", Duration.ofDays(20));
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThat(obtain("private.dyn.example.net")).contains("its own DNS record", "could not validate");
+            }
+            storeCertificate("private.dyn.example.net", Duration.ofDays(6));
             assertThat(obtain("private.dyn.example.net")).contains("could not validate");
             assertThat(logged).isEmpty();
 
