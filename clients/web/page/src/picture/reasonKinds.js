@@ -1374,6 +1374,8 @@ export const REASONS = {
     NAME_UNRESOLVED: ['$1 does not resolve: give it a DNS record with the address of a node', '$1 no se resuelve: crea un registro DNS con la dirección de un nodo'],
     NAME_AT_SILENT_NODE: ['$1 points to node $2 ($3), but Panal does not respond on its port 80: run panal doctor', '$1 apunta al nodo $2 ($3), pero Panal no responde en su puerto 80: ejecuta panal doctor'],
     NAME_ELSEWHERE: ['$1 points to $2, which is no node: it $3. Behind a CDN or NAT, see panal route settings --dns or --check-names=false', '$1 apunta a $2, que no es un nodo («$3»). Tras una CDN o NAT, mira panal route settings --dns o --check-names=false'],
+    RECORD_WOULD_HIDE: ['give $1 its own DNS record: DNS-01 would hide the address that it gets from a wildcard record. Or see panal route settings --wildcards', 'crea un registro DNS propio para $1: DNS-01 ocultaría la dirección que recibe de un registro comodín. O mira panal route settings --wildcards'],
+    RECORD_WOULD_HIDE_AFTER_HTTP: ['DNS-01 would hide the address of $1 until it has its own DNS record, and HTTP-01 has failed: $2', 'DNS-01 ocultaría la dirección de $1 hasta que tenga su propio registro DNS, y HTTP-01 ha fallado («$2»)'],
     CERTIFICATE_EXPIRED: ['the certificate has expired', 'el certificado ha caducado'],
     CERTIFICATE_EXPIRES: ['your certificate expires soon: create a new secret, and name it in the service\'s label', 'tu certificado caduca pronto: crea otro secreto y nómbralo en la etiqueta del servicio'],
     DASHBOARD_CERTIFICATE_EXPIRES: ['your certificate expires soon: create a new secret, and name it in `panal dashboard serve --certificate`', 'tu certificado caduca pronto: crea otro secreto y nómbralo en `panal dashboard serve --certificate`'],
