@@ -9,6 +9,7 @@ Prints seconds, the slowest first. Needs root, a built tree, and Debian's busybo
 """
 import argparse, math, os, pathlib, re, signal, statistics, subprocess, sys, tempfile, time
 
+import distance
 from managers import PROGRAM, ROOT
 
 arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -117,6 +118,14 @@ def compare_with_docker() -> None:
         print(f"size {os.environ['SIZE']}, {words}: {ours:.3f} s, docker {theirs:.3f} s, ratio {ours / theirs:.1f}", flush=True)
 
 
+def compare_distances() -> None:
+    host, port = os.environ["DOCKER_HOST"].removeprefix("tcp://").split(":")
+    with distance.relay((host, int(port)), 0) as near, distance.relay((host, int(port)), 0.05) as far:
+        pairs = [[time_once(f"DOCKER_HOST=tcp://localhost:{relay} panal stack deploy") for relay in (near, far)] for _ in range(7)]
+    close, distant = (statistics.median(pair[side] for pair in pairs) for side in (0, 1))
+    print(f"size {os.environ['SIZE']}, an unchanged deployment: {close:.2f} s, at 50 ms of distance {distant:.2f} s", flush=True)
+
+
 def follow_script() -> dict[str, float]:
     times = {}
     for line in SCRIPT:
@@ -128,6 +137,7 @@ def follow_script() -> dict[str, float]:
             times[line] = time_line(line, 3)
         elif line == "*":
             times.update((other, time_line(other, 3)) for other in list_unscripted())
+            compare_distances()
             if options.docker:
                 compare_with_docker()
     return times

@@ -79,10 +79,7 @@ record ReaderChoice(Request request, FileSource disk, Session session, Set<Strin
                 ? dotEnv
                 : EnumSet.allOf(DockerRule.class);
         Set<SpecValue> running = hasSwarm ? runningValues(compose) : Set.of();
-        boolean mayBeForDocker = Projects.mayDockerAccept(
-                request,
-                disk,
-                read(EnumSet.of(DockerRule.LITERAL_ENV_FILE)).orElse(compose).project());
+        Optional<Boolean> mayBeForDocker = Optional.empty();
         ReadResult.Read chosen = compose;
         Set<DockerRule> rules = EnumSet.noneOf(DockerRule.class);
         List<String> conflicts = new ArrayList<>();
@@ -98,7 +95,11 @@ record ReaderChoice(Request request, FileSource disk, Session session, Set<Strin
             Evidence evidence = hasSwarm
                     ? compareWithRunning(plannedValues(chosen), plannedValues(docker), running)
                     : Evidence.NOT_COMPARABLE;
-            if (!mayBeForDocker && evidence != Evidence.DOCKER && evidence != Evidence.BOTH) {
+            if (evidence == Evidence.ALL_OF_COMPOSE) {
+                continue;
+            }
+            mayBeForDocker = mayBeForDocker.or(() -> Optional.of(mayDockerAccept(compose)));
+            if (!mayBeForDocker.orElseThrow() && evidence != Evidence.DOCKER && evidence != Evidence.BOTH) {
                 continue;
             }
             if (evidence == Evidence.DOCKER && rule == DockerRule.LITERAL_ENV_FILE) {
@@ -113,7 +114,7 @@ record ReaderChoice(Request request, FileSource disk, Session session, Set<Strin
                     && plannedValues(chosen).isEmpty()) {
                 // The plan's errors follow. The question would otherwise come only after the user has fixed them.
                 session.err().println(difference + ": " + ADD_OPTION);
-            } else if (evidence != Evidence.ALL_OF_COMPOSE) {
+            } else {
                 session.err().println(difference + "; Panal reads it as compose does: choose with " + REMEDY);
             }
         }
@@ -124,6 +125,13 @@ record ReaderChoice(Request request, FileSource disk, Session session, Set<Strin
             throw CommandFailure.because(String.join("\n", conflicts) + "\n" + CHOOSE);
         }
         return chosen;
+    }
+
+    private boolean mayDockerAccept(ReadResult.Read compose) {
+        return Projects.mayDockerAccept(
+                request,
+                disk,
+                read(EnumSet.of(DockerRule.LITERAL_ENV_FILE)).orElse(compose).project());
     }
 
     private boolean isReadAlike(ReadResult.Read compose, Set<DockerRule> rules) {
@@ -180,7 +188,9 @@ record ReaderChoice(Request request, FileSource disk, Session session, Set<Strin
     /// Returns the individual spec values of the stack's running services.
     private Set<SpecValue> runningValues(ReadResult.Read read) throws CommandFailure, IOException {
         return SpecValue.allOf(
-                RunningStack.read(session.engine(), read.project().text("name").orElseThrow()).services().stream()
+                RunningStack.listServices(
+                                session.engine(), read.project().text("name").orElseThrow())
+                        .stream()
                         .<JsonObject>map(ServiceView::spec)
                         .toList());
     }

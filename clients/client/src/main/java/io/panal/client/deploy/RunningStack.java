@@ -43,12 +43,17 @@ public record RunningStack(
         List<JsonObject> configs = engine.list(CurrentStack.listRequest(Operation.CONFIG_LIST, name));
         return new RunningStack(
                 name,
-                ServiceView.listOf(engine.list(CurrentStack.listRequest(Operation.SERVICE_LIST, name))).stream()
-                        .sorted(Comparator.comparing(service -> service.name()))
-                        .toList(),
+                listServices(engine, name),
                 SecretView.listOf(engine.list(CurrentStack.listRequest(Operation.SECRET_LIST, name))),
                 StoredComposeFile.findAll(SecretView.listOf(configs)),
                 StackSettings.findVariables(configs));
+    }
+
+    /// Fetches the services of a stack, sorted by name.
+    public static List<ServiceView> listServices(EngineClient engine, String name) throws IOException {
+        return ServiceView.listOf(engine.list(CurrentStack.listRequest(Operation.SERVICE_LIST, name))).stream()
+                .sorted(Comparator.comparing(service -> service.name()))
+                .toList();
     }
 
     /// Fetches the stack's history, and returns the stored file of the release that runs, if there is one.

@@ -19,8 +19,8 @@ public final class ParallelRequests implements AutoCloseable {
 
     /// The largest number of calls that are first tried on the open connection alone.
     private static final int FEW_CALLS_MAX = 8;
-    /// The time after which even a few calls get more connections. A new JVM needs about as long for a TLS
-    /// handshake, and a nearby daemon responds to all these calls sooner.
+    /// The time of a single call after which even a few calls get more connections. A new JVM needs about as long
+    /// for a TLS handshake, and a new connection to a distant daemon takes as long as two calls.
     private static final long CONNECT_DELAY_MILLIS = 150;
 
     /// The caller's client, used as the first connection and as the source of new connections.
@@ -75,18 +75,27 @@ public final class ParallelRequests implements AutoCloseable {
             }
             allTaken.countDown();
         };
-        long delayMillis = idle.isEmpty() && calls.size() <= FEW_CALLS_MAX ? CONNECT_DELAY_MILLIS : 0;
+        boolean isFew = idle.isEmpty() && calls.size() <= FEW_CALLS_MAX;
         try (var threads = CommandThreads.perTask()) {
             for (int i = 0; i < helpers; i++) {
                 threads.execute(() -> Interrupts.runOrReturn(() -> {
-                    if (!allTaken.await(delayMillis, TimeUnit.MILLISECONDS)) {
-                        runRemaining.run();
+                    if (isFew) {
+                        awaitSlowCall(allTaken, next);
                     }
+                    runRemaining.run();
                 }));
             }
             runRemaining.run();
         }
         return collectResults(tasks);
+    }
+
+    /// Waits until all calls are taken, or no further one is taken within the delay.
+    private static void awaitSlowCall(CountDownLatch allTaken, AtomicInteger next) throws InterruptedException {
+        int taken;
+        do {
+            taken = Math.max(1, next.get());
+        } while (!allTaken.await(CONNECT_DELAY_MILLIS, TimeUnit.MILLISECONDS) && next.get() > taken);
     }
 
     private <T> T callWithPooledClient(EngineCall<? extends T> call, String version) throws IOException {
