@@ -8,7 +8,6 @@
 #   bench/turn.sh features NODES FEW MANY               a service's life with each feature at two sizes; ONLY=REGEX, ROUNDS=N
 #   bench/turn.sh lists NODES SERVICES TASKS_OF_EACH    service ls, and service ps of one
 #   bench/turn.sh what-if NODES SERVICES TASKS_OF_EACH  node what-if of one node beside service ls, and of all nodes
-#   bench/turn.sh parts [OPTIONS_OF_JMH]                finding, applying, encoding and decoding a task; Maven fetches JMH
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 program=${PANAL_PROGRAM:-$here/../program/target/panal}
@@ -16,15 +15,8 @@ jdk=$(cat "$program/jdk")/bin
 sources=$here/java/src/main/java
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
-path="$work:$work/*:$program/lib/*"
-source=Turns main=io.panal.bench.Turns
-if [ "${1:?place, more, waiting, network, steps, features, lists, what-if or parts}" = parts ]; then
-    shift
-    source=Parts main=org.openjdk.jmh.Main
-    for library in org.openjdk.jmh:jmh-{core,generator-annprocess}:1.37 net.sf.jopt-simple:jopt-simple:5.0.4 org.apache.commons:commons-math3:3.6.1; do
-        (cd "$work" && mvn -B -q dependency:copy -Dartifact="$library" -DoutputDirectory=.)
-    done
-fi
-"$jdk/javac" -proc:full -implicit:class -d "$work" -cp "$path" -sourcepath "$sources" "$sources/io/panal/bench/$source.java"
+path="$work:$program/lib/*"
+: "${1:?place, more, waiting, network, steps, features, lists or what-if}"
+"$jdk/javac" -implicit:class -d "$work" -cp "$path" -sourcepath "$sources" "$sources/io/panal/bench/Turns.java"
 # Java runs as in the manager of a large swarm (docs/reference/nodes.md).
-"$jdk/java" -Donly="${ONLY:-.*}" -Drounds="${ROUNDS:-1}" -Xms"${HEAP:-4g}" -Xmx"${HEAP:-4g}" -Xmn512m -XX:+UseG1GC -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders -cp "$path" "$main" "$@"
+"$jdk/java" -Donly="${ONLY:-.*}" -Drounds="${ROUNDS:-1}" -Xms"${HEAP:-4g}" -Xmx"${HEAP:-4g}" -Xmn512m -XX:+UseG1GC -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders -cp "$path" io.panal.bench.Turns "$@"
