@@ -135,22 +135,6 @@ export function handsOn(page) {
     };
 }
 
-/** Begins a session with a template, by its title, and waits until its machines stand. @param {Page} page @param {string} title */
-export async function begin(page, title) {
-    await page.goto('/');
-    await page.getByRole('button', { name: title, exact: true }).click();
-    await page.waitForURL(/\/s\//);
-    await page.locator('.xterm').first().waitFor({ timeout: READY_MS });
-    await page.locator('.top .spinner').waitFor({ state: 'detached', timeout: READY_MS });
-}
-
-/** Closes the session that the page shows. @param {Page} page */
-export async function end(page) {
-    const key = page.url().match(/\/s\/([^/]+)/)?.[1];
-    await page.goto('/');
-    if (key) await page.request.delete('/api/sessions/' + key);
-}
-
 /** What the chosen terminal shows. @param {Page} page @returns {Promise<string>} */
 export const screen = (page) =>
     page.evaluate(() => [...document.querySelectorAll('.pane.chosen .xterm-rows > div')].map((row) => row.textContent).join('\n'));
