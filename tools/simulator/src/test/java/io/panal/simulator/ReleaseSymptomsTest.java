@@ -347,6 +347,16 @@ class ReleaseSymptomsTest {
     }
 
     @Test
+    void aCommandThatIsMeantToRepeatDoesNotFailADeployment() {
+        String file = "services: {poller: {image: poll, restart: always}}";
+        swarm.images().configure("poll", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(20)));
+        assertThat(client.deploy(file)).isZero();
+        world.advance(Duration.ofMinutes(2));
+
+        assertThat(client.deploy(file)).as(client.takeOutput()).isZero();
+    }
+
+    @Test
     void aDeploymentSucceedsOnceACrashLoopHasEnded() {
         String file = "services: {worker: {image: late}}";
         swarm.images().configure("late", new ImageBehaviour.Script.Exits(3, Duration.ofSeconds(8)));

@@ -146,7 +146,8 @@ public final class Rollout {
         boolean allConverged = true;
         for (Map.Entry<String, ProgressState> entry : snapshot.progress().entrySet()) {
             ProgressState state = entry.getValue();
-            boolean isStable = isStable(snapshot.services().getOrDefault(entry.getKey(), ServiceView.none()), state);
+            boolean isStable = isStable(snapshot.services().getOrDefault(entry.getKey(), ServiceView.none()), state)
+                    && !snapshot.crashing().contains(entry.getKey());
             allConverged &= state.isDone();
             isOver &= isStable || snapshot.hasFailed(entry.getKey());
         }
@@ -302,7 +303,11 @@ public final class Rollout {
         }
         var conditions = new ServiceConditions(engine, session.now());
         Map<String, ProgressState> standings = new TreeMap<>(Text.NATURAL);
+        Set<String> crashing = new HashSet<>();
         for (ServiceView service : services.values()) {
+            if (isCrashing(service, tasks.getOrDefault(service.id(), List.of()))) {
+                crashing.add(service.name());
+            }
             ProgressState standing =
                     addFailure(service, conditions.findProgress(service, tasks.getOrDefault(service.id(), List.of())));
             boolean isNowhere = standing.isDone() && standing.hasNoEligibleNode(service) && hasProblem(service);
@@ -310,7 +315,18 @@ public final class Rollout {
                     service.name(),
                     isNowhere ? standing.withFailure(DeploymentText.RUNS_ON_NO_NODE.format()) : standing);
         }
-        return new StackProgress(services, standings);
+        return new StackProgress(services, standings, crashing);
+    }
+
+    /// Returns whether a replica is in a crash loop of failures. A command that ends with status 0 may be meant to
+    /// repeat.
+    private static boolean isCrashing(ServiceView service, List<TaskView> tasks) {
+        Map<String, List<TaskView>> replicas = ServiceConditions.groupByReplica(service, tasks);
+        return !service.hasJobStatus()
+                && service.condition().stream()
+                        .flatMap(condition -> condition.looping().stream())
+                        .flatMap(key -> replicas.getOrDefault(key, List.of()).stream())
+                        .anyMatch(MissingTaskReasons::hasFailed);
     }
 
     /// Returns whether the swarm's problem list names the service. Used to confirm that a global service without
@@ -347,8 +363,8 @@ public final class Rollout {
                 .format(message);
     }
 
-    /// Returns whether all tasks of a service run and none is in a crash loop, and for a changed service, whether
-    /// they have run for the whole monitoring period.
+    /// Returns whether all tasks of a service run, and for a changed service, have run for the whole monitoring
+    /// period.
     private boolean isStable(ServiceView service, ProgressState state) {
         String name = service.name();
         if (!state.isDone()) {
@@ -357,7 +373,7 @@ public final class Rollout {
         }
         boolean isJob = service.hasJobStatus() && state.running() > 0;
         if (isJob || !changed.contains(name)) {
-            return isJob || !isCrashLooping(service);
+            return true;
         }
         long monitor = service.spec().updateConfig().monitorNanos();
         Duration period = monitor == 0 ? DEFAULT_MONITOR_PERIOD : Duration.ofNanos(monitor);
@@ -365,16 +381,7 @@ public final class Rollout {
             period = ROUTE_MONITOR_MIN;
         }
         Duration since = convergedSince.computeIfAbsent(name, _ -> session.monotonicTime());
-        return !isUpdating(service)
-                && !isCrashLooping(service)
-                && session.monotonicTime().minus(since).compareTo(period) >= 0;
-    }
-
-    /// Returns whether a replica is in a crash loop, although its task may run at this moment.
-    private static boolean isCrashLooping(ServiceView service) {
-        return service.condition()
-                .filter(condition -> !condition.looping().isEmpty())
-                .isPresent();
+        return !isUpdating(service) && session.monotonicTime().minus(since).compareTo(period) >= 0;
     }
 
     /// Returns the first line of the error message, which says what runs now.
@@ -404,6 +411,8 @@ public final class Rollout {
                 if (changed.contains(entry.getKey()) && service.isRolledBack()) {
                     reasons.explainRollback(service).ifPresent(lines::add);
                 }
+            } else if (snapshot.crashing().contains(entry.getKey())) {
+                lines.add(entry.getKey() + ": " + DeploymentText.TASKS_KEEP_FAILING.format());
             } else if (!isStable(service, entry.getValue())) {
                 lines.add(entry.getKey() + ": " + DeploymentText.STILL_MONITORED.format());
             }

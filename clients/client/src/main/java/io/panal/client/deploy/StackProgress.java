@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /// The services of a stack and the progress of each, by name, from one poll.
-record StackProgress(Map<String, ServiceView> services, Map<String, ProgressState> progress) {
+///
+/// @param crashing the services whose tasks keep failing, although they may run at this moment
+record StackProgress(Map<String, ServiceView> services, Map<String, ProgressState> progress, Set<String> crashing) {
     long runningTasks() {
         return progress.values().stream().mapToLong(ProgressState::running).sum();
     }
