@@ -375,8 +375,10 @@ public final class Caller {
     }
 
     /// Returns whether a browser without a session only reads, as each page that was left open does repeatedly.
-    boolean isSignedOutPage() {
-        return isBrowser && isAnonymous && !isAudited() && !Identities.isSignInRoute(this);
+    ///
+    /// @param status the response's status; 401 also if only the leader knew that the session has ended
+    boolean isSignedOutPage(int status) {
+        return isBrowser && (isAnonymous || status == 401) && !isAudited() && !Identities.isSignInRoute(this);
     }
 
     /// Returns whether the request belongs in the audit log even on success. Plain reads usually do not.

@@ -261,7 +261,7 @@ public final class Gate {
                             .map(swarm -> swarm.authority().joinTokens())
                             .hashCode());
         } else if (!caller.isAuditDone
-                && !caller.isSignedOutPage()
+                && !caller.isSignedOutPage(status)
                 && (caller.isAudited() || caller.isDeniedWith(status))) {
             if (caller.isAnonymous) {
                 audit.addAnonymous(caller.toAuditLine(status));

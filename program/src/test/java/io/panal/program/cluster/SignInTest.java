@@ -183,7 +183,7 @@ class SignInTest implements Gate.State {
         assertThat(browser.send("DELETE /panal/session").status()).isEqualTo(204);
         followerView = withSession;
         assertThat(browser.send("GET /info").status()).isEqualTo(401);
-        assertThat(audit.read(line -> line.action().startsWith("sign-"), 10))
+        assertThat(audit.read(line -> line.from().equals("192.0.2.7"), 10))
                 .extracting(
                         line -> String.join(" ", line.user(), line.from(), line.action(), line.method(), line.result()))
                 .containsExactly(
