@@ -56,6 +56,7 @@ class ReleaseVerdictIT {
                         .contains("does not listen on port 80 yet");
                 assertFailedCommands();
                 assertLateVerdict();
+                assertCrashLoopFailsUnchangedDeployment();
             }
         }
     }
@@ -109,6 +110,16 @@ class ReleaseVerdictIT {
                         "6 succeeded " + commit,
                         "2 rolled back " + commit + "-dirty",
                         "1 succeeded " + commit + " Add the shop slow");
+    }
+
+    private void assertCrashLoopFailsUnchangedDeployment() {
+        String deploy = "echo '{services: {worker: {image: busybox, command: sh -c \"sleep 4; exit 3\"}}}' | "
+                + DEPLOY + " -f compose.yaml -f - ";
+        shell(deploy + "--detach").requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(shell("panal service ps shop_worker").output().split("exit \\(3\\)"))
+                .hasSizeGreaterThan(3));
+
+        assertThat(fail(deploy + "--timeout 20s")).contains("shop_worker").doesNotContain("Stack shop runs:");
     }
 
     private String curl() {

@@ -346,6 +346,22 @@ class ReleaseSymptomsTest {
         assertThat(client.takeOutput()).contains("shop_worker", "exit (3)");
     }
 
+    @ParameterizedTest
+    @CsvSource({"1", "8"})
+    void aFailedDeploymentDoesNotWaitForAnotherServicesCrashLoop(int secondsToCrash) {
+        String file = "services: {app: {image: '%s'}, worker: {image: late}}";
+        swarm.images().configure("late", new ImageBehaviour.Script.Exits(3, Duration.ofSeconds(secondsToCrash)));
+        swarm.images().configure("crash", new ImageBehaviour.Script.Exits(4, Duration.ofSeconds(1)));
+        assertThat(client.deploy(file.formatted("web"), "--detach")).isZero();
+        world.advance(Duration.ofMinutes(2));
+        Instant start = world.now();
+
+        assertThat(client.deploy(file.formatted("crash"), "--timeout", "10m")).isEqualTo(1);
+
+        assertThat(Duration.between(start, world.now())).isLessThan(Duration.ofMinutes(2));
+        assertThat(client.takeOutput()).contains("shop_worker", "exit (4)");
+    }
+
     @Test
     void aCommandThatIsMeantToRepeatDoesNotFailADeployment() {
         String file = "services: {poller: {image: poll, restart: always}}";

@@ -149,7 +149,7 @@ public final class Rollout {
             boolean isStable = isStable(snapshot.services().getOrDefault(entry.getKey(), ServiceView.none()), state)
                     && !snapshot.crashing().contains(entry.getKey());
             allConverged &= state.isDone();
-            isOver &= isStable || snapshot.hasFailed(entry.getKey());
+            isOver &= isStable || snapshot.isGivenUp(entry.getKey());
         }
         // If everything runs already, the last line is enough.
         if (!isOver || !allConverged || !progressLines.isEmpty()) {

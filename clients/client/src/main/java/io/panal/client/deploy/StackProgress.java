@@ -18,8 +18,15 @@ record StackProgress(Map<String, ServiceView> services, Map<String, ProgressStat
         return progress.values().stream().mapToLong(ProgressState::desired).sum();
     }
 
+    /// Returns whether to stop waiting for the service: it has failed, or it keeps crashing beside one that has.
+    boolean isGivenUp(String name) {
+        boolean keepsCrashing = crashing.contains(name)
+                || (progress.containsKey(name) && progress.get(name).keepsFailing());
+        return hasFailed(name) || (keepsCrashing && progress.keySet().stream().anyMatch(this::hasFailed));
+    }
+
     /// Returns whether the service has failed permanently, or waits for a dependency that has.
-    boolean hasFailed(String name) {
+    private boolean hasFailed(String name) {
         Set<String> visited = new HashSet<>();
         for (String at = name; progress.containsKey(at) && visited.add(at); ) {
             ProgressState standing = progress.get(at);
