@@ -136,9 +136,7 @@ public final class Daemon {
             Priority.raise();
             Priority.protectFromOomKiller();
         } catch (IOException refused) {
-            LOG.log(
-                    INFO,
-                    () -> "could not raise the daemon's priority above its containers reason=" + refused.getMessage());
+            LOG.log(INFO, () -> "could not raise the daemon's CPU or OOM priority reason=" + refused.getMessage());
         }
         return new Daemon(settings).run();
     }
