@@ -22,6 +22,8 @@ final class Challenge {
     private static final String REGISTRY = "127.0.0.1:5000";
     /// The name of the backend service in the lab's example stack.
     private static final String BACKEND = "challenge_backend";
+    /// The command that shows why a task of the exercise does not run.
+    private static final String LIST_TASKS = "docker service ps --no-trunc $(docker service ls --quiet)";
     /// The hostname under which the lab's example stack is served over HTTPS.
     private static final String ROUTE_HOSTNAME = "greetings.test";
     /// The published HTTP port of the lab's example stack.
@@ -218,18 +220,19 @@ final class Challenge {
         return LabCommands.requireSuccess(runShell(line), line);
     }
 
-    /// Repeats a shell command until the output matches, and fails on timeout.
+    /// Repeats a shell command until the output matches, and fails on timeout with the tasks' states.
     private void pollUntil(String description, String line, Predicate<String> matches) throws CommandFailure {
         Deadline deadline = Deadline.after(TIMEOUT);
         LabCommands.CommandResult result = runShell(line);
         while (!matches.test(result.output())) {
             if (deadline.isOver()) {
-                throw CommandFailure.because("not within %d s: %s\n%s said:\n%s"
+                throw CommandFailure.because("not within %d s: %s\n%s said:\n%s\n%s"
                         .formatted(
                                 TIMEOUT.toSeconds(),
                                 description,
                                 line,
-                                result.output().strip()));
+                                result.output().strip(),
+                                runShell(LIST_TASKS).output().strip()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             result = runShell(line);
