@@ -225,11 +225,13 @@ class MonthIT {
                         .err())
                 .contains("there is no route");
 
-        ProcessResult guest =
-                attempt("notes", "guest", "panal stack deploy --preview guest-1 --from staging --expires 1m");
+        String deployGuest = "panal stack deploy --preview guest-1 --from staging";
+        ProcessResult guest = attempt("notes", "guest", deployGuest);
         guest.requireSuccess();
         assertThat(guest.err()).contains("gets no data");
         awaitPage("notes-guest-1.guest.test", "branch staging  first");
+        // The first deployment can take longer than the shortest lifetime.
+        attempt("notes", "guest", deployGuest + " --expires 1m --detach").requireSuccess();
 
         attempt("notes", "previews", "panal stack rm --volumes notes-pr-7").requireSuccess();
         awaitNothingOf("notes-pr-7");
