@@ -113,11 +113,12 @@ class ReleaseVerdictIT {
     }
 
     private void assertCrashLoopFailsUnchangedDeployment() {
-        String deploy = "echo '{services: {worker: {image: busybox, command: sh -c \"sleep 4; exit 3\"}}}' | "
-                + DEPLOY + " -f compose.yaml -f - ";
+        String deploy = "echo '{services: {worker: {image: busybox, command: sh -c \"sleep 4; exit 3\"}}}' | " + DEPLOY
+                + " -f compose.yaml -f - ";
         shell(deploy + "--detach").requireSuccess();
-        Eventually.untilAsserted(() -> assertThat(shell("panal service ps shop_worker").output().split("exit \\(3\\)"))
-                .hasSizeGreaterThan(3));
+        Eventually.untilAsserted(
+                () -> assertThat(shell("panal service ps shop_worker").output().split("exit \\(3\\)"))
+                        .hasSizeGreaterThan(3));
 
         assertThat(fail(deploy + "--timeout 20s")).contains("shop_worker").doesNotContain("Stack shop runs:");
     }

@@ -44,6 +44,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
     /// The time to wait for nodes to report which image blobs are available locally. Nodes normally respond
     /// immediately.
     static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
+    /// Replaces [#RESPONSE_TIMEOUT] for an image that no registry has, since its task fails without a report.
+    static final Duration BUILD_RESPONSE_TIMEOUT = Duration.ofSeconds(20);
     /// The time without a progress report after which a transfer counts as ended. Nodes report every few seconds.
     static final Duration SILENCE_LIMIT = Duration.ofSeconds(20);
     /// The time after which a node stops waiting for peers to fetch an image blob, and uses the registry. If a
@@ -90,7 +92,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
     }
 
     /// A node's request for an image blob that has no source yet, with the known locations of the image's blobs.
-    private record Demand(NodeImageMessage.Seeks message, PieceLocations locations, Instant since) {}
+    private record Demand(
+            NodeImageMessage.Seeks message, PieceLocations locations, Instant since, Duration responseTimeout) {}
 
     /// A running download of an image blob.
     ///
@@ -224,7 +227,10 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
                     .filter(other -> !other.equals(node))
                     .forEach(other -> queryPieces(other, seeks.image(), copies, now, effects));
         }
-        waiting.put(new Request(node, seeks.request()), new Demand(seeks, copies, now));
+        boolean isBuild = ImageEntitlement.isInNoRegistry(received.view(), node, seeks.image());
+        waiting.put(
+                new Request(node, seeks.request()),
+                new Demand(seeks, copies, now, isBuild ? BUILD_RESPONSE_TIMEOUT : RESPONSE_TIMEOUT));
     }
 
     /// Counts the tracked images that have the tag of `NAME:TAG@DIGEST`; 0 for a digest alone.
@@ -241,7 +247,7 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
     private void queryPieces(
             Id<Node> node, String image, PieceLocations copies, Instant now, List<SharingEffect> effects) {
         if (member(node).port() > 0) {
-            copies.recordQuery(node, now.plus(RESPONSE_TIMEOUT));
+            copies.recordQuery(node, now);
             effects.add(messageTo(node, new LeaderImageMessage.Asks(image)));
         }
     }
@@ -285,7 +291,8 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
                     .min(Comparator.comparingLong(this::uploadLoad));
             boolean mayUseRegistry = countTransfersOf(piece) < REGISTRY_FETCHES_MAX
                     || !now.isBefore(requested.since().plus(PEER_WAIT_TIMEOUT));
-            if (lender.isPresent() || (lenders.isEmpty() && !copies.isAwaitingReports(now) && mayUseRegistry)) {
+            boolean hasNoPeer = lenders.isEmpty() && !copies.isAwaitingReports(now, requested.responseTimeout());
+            if (lender.isPresent() || (hasNoPeer && mayUseRegistry)) {
                 waiting.remove(request);
                 transfers.put(request, new Transfer(piece, lender, now));
                 effects.addAll(respond(request, piece, lender, view));

@@ -6,10 +6,12 @@ import io.panal.api.model.Revision;
 import io.panal.api.model.Standby;
 import io.panal.api.model.Task;
 import io.panal.api.model.Volume;
+import io.panal.api.text.StackImageNames;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Decides which images a node is authorized to fetch from other nodes.
 final class ImageEntitlement {
@@ -42,6 +44,19 @@ final class ImageEntitlement {
                 || isNeededForBackupCheck(view, node, image)
                 || (view.nodes().find(node).filter(Node::isManager).isPresent()
                         && NeededImages.of(view).contains(image));
+    }
+
+    /// Returns whether a node's task, or its successor in an update, needs the image as one that only nodes have:
+    /// a stack has built it, or it is a manager's own.
+    static boolean isInNoRegistry(View view, Id<Node> node, String image) {
+        return view.tasksOn(node).stream()
+                .flatMap(task -> Stream.concat(
+                        Stream.of(view.revisionOf(task)),
+                        view.services().find(task.serviceId()).stream()
+                                .map(service -> view.revisions().require(service.revision()))))
+                .anyMatch(revision -> revision.managerDigest().equals(image)
+                        || (revision.imageName().startsWith(StackImageNames.DOMAIN + "/")
+                                && usesImage(revision, image)));
     }
 
     /// Returns whether the task is still desired and has not ended.

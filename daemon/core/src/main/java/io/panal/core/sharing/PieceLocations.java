@@ -2,6 +2,7 @@ package io.panal.core.sharing;
 
 import io.panal.api.model.Id;
 import io.panal.api.model.Node;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -23,15 +24,15 @@ final class PieceLocations {
     /// The nodes that were asked which blobs of the image they have, and have not responded yet.
     private final Set<Id<Node>> awaitedNodes = new TreeSet<>();
 
-    /// The deadline for the queried nodes to report which of the image's blobs they have.
-    private Instant responseDeadline = Instant.EPOCH;
+    /// The last time at which a node was asked which of the image's blobs it has.
+    private Instant lastQueried = Instant.EPOCH;
     /// The last time at which a node was requesting a blob of the image, for cache eviction.
     private Instant lastRequested = Instant.EPOCH;
 
-    /// Records that a node was queried for the image's blobs, with `until` as the response deadline.
-    void recordQuery(Id<Node> node, Instant until) {
+    /// Records that a node was queried for the image's blobs.
+    void recordQuery(Id<Node> node, Instant now) {
         awaitedNodes.add(node);
-        responseDeadline = until;
+        lastQueried = now;
     }
 
     /// Records which of the image's blobs a node has, according to the node's report. The node's response then no
@@ -58,9 +59,9 @@ final class PieceLocations {
         return holders.getOrDefault(piece, Set.of());
     }
 
-    /// Returns whether a queried node may still report having the image before the deadline.
-    boolean isAwaitingReports(Instant now) {
-        return !awaitedNodes.isEmpty() && now.isBefore(responseDeadline);
+    /// Returns whether a queried node may still report having the image within the timeout.
+    boolean isAwaitingReports(Instant now, Duration timeout) {
+        return !awaitedNodes.isEmpty() && now.isBefore(lastQueried.plus(timeout));
     }
 
     /// Marks the image as requested now, which postpones cache eviction.

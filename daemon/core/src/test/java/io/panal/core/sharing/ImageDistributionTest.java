@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Verifies how the leader's [ImageDistribution] directs a node to a peer or to the registry for each blob of an
@@ -240,6 +242,38 @@ class ImageDistributionTest {
 
         assertThat(assignedSource(worker, 1)).isEqualTo("registry");
         assertThat(sentMessages.get(silent)).containsExactly(new LeaderImageMessage.Asks(IMAGE));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"panal.internal/shop/web:latest@sha256:aa, ''", "app:latest, sha256:aa"})
+    void anImageThatNoRegistryHasWaitsForItsBusyBuilder(String name, String managerDigest) {
+        TaskSpec spec = Codec.JSON.read(
+                "{\"ContainerSpec\":{\"Image\":\"%s\"}}".formatted(name).getBytes(StandardCharsets.UTF_8),
+                TaskSpec.class);
+        put(new Change.Put(new Revision(
+                REVISION,
+                Meta.UNSTAMPED,
+                new Id<>("service"),
+                spec,
+                List.of(),
+                Optional.empty(),
+                "",
+                managerDigest,
+                false,
+                Optional.empty(),
+                false)));
+        Id<Node> builder = addNode("builder");
+        addNode("silent");
+        Id<Node> worker = addNodeWithTask("worker");
+
+        requestLayer(worker, 1);
+        advanceTime(Duration.ofSeconds(10));
+        sendFromNode(builder, new NodeImageMessage.Has(IMAGE, List.of(IMAGE, LAYER)));
+        requestLayer(worker, 2, "builder");
+        advanceTime(ImageDistribution.BUILD_RESPONSE_TIMEOUT);
+
+        assertThat(assignedSource(worker, 1)).isEqualTo("builder");
+        assertThat(assignedSource(worker, 2)).isEqualTo("registry");
     }
 
     @Test
