@@ -318,6 +318,17 @@ def having(outcome, results):
     return [result for result in results if result.outcome == outcome]
 
 
+def has_room(job, running):
+    """Returns whether a job may start beside the running processes.
+
+    Busy CPUs get two slots each, since a third cluster gains no time there and starves the others' tasks. The load average
+    shows a new cluster only after a minute.
+    """
+    is_load_unknown = job.slots > 1 and any(time.monotonic() - process.began < 60 for process in running)
+    is_busy = is_load_unknown or os.getloadavg()[0] >= 2 * pace.CORES
+    return not running or sum(process.job.slots for process in running) + job.slots <= (2 * pace.CORES if is_busy else pace.SLOTS)
+
+
 def run(jobs, logs, properties, may_start=lambda job: True):
     """Runs jobs in parallel, and yields each process with its results on exit.
 
@@ -327,7 +338,7 @@ def run(jobs, logs, properties, may_start=lambda job: True):
     began = last_report = time.monotonic()
     try:
         while waiting or running:
-            while waiting and sum(process.job.slots for process in running) + waiting[0].slots <= pace.SLOTS:
+            while waiting and has_room(waiting[0], running):
                 if may_start(job := waiting.pop(0)):
                     running.append(Process(job, logs, properties))
             time.sleep(0.2)
