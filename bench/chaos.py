@@ -431,6 +431,7 @@ class Nemesis:
         self.swarm, self.chance, self.deck = swarm, chance, []
         self.leader, self.disturbed = None, set()  # of the present round
         self.suspects = set()  # where the fault is, if that is not on the disturbed machines
+        self.hits = collections.Counter()  # how many rounds have disturbed each machine
 
     def deal(self, names, is_alone):
         """One or two faults; each comes once before any comes again."""
@@ -756,7 +757,7 @@ def check_machine(machine, tasks, web, names):
     expect(output.count(page) == len(names) + 1, f"{machine.name}: not all tasks answer on the overlay")
 
 
-def check_doctor(swarm, fault, suspects):
+def check_doctor(swarm, fault, suspects, hits):
     """Asks a manager that is well, and the suspects. Only a clock and a clone may be known to the suspect alone."""
     if fault in RESTARTS:
         _, complaint = recover(swarm, swarm.options.timeout - LONG, [check_managers, check_nodes])
@@ -769,6 +770,9 @@ def check_doctor(swarm, fault, suspects):
     say(f"    doctor: {[found['What'][:150] for found in responses[0]]}")
     reports = [f"{found['What']} > {found['Cure']}" for found in (everything if fault in ("wrong-clock", "clone") else responses[0]) if found["Object"]["Name"] in names]
     expect(fault not in NAMED or any(re.search(NAMED[fault], text) for text in reports), f"doctor does not name it: {everything}")
+    # The warning that a node flaps outlasts its third outage by ten minutes.
+    flapping = tuple(f"node {machine.name} flaps" for machine, count in hits.items() if count >= 3)
+    everything = [found for found in everything if not found["What"].startswith(flapping)]
     # The scheduled job has no second try, so any earlier fault may have failed its last run.
     blamed = [found for found in everything if "--force-new-cluster" in found["Cure"] or not (found["Follows"] or found["Object"]["Name"] in names | {"minutely"})]
     expect(not blamed, f"doctor blames something else: {blamed}")
@@ -899,10 +903,11 @@ def play_round(swarm, clients, nemesis, options):
             for name, target in zip(names, targets):
                 held.enter_context(nemesis.fault(name, target))
                 time.sleep(chance.uniform(0, 1))
+            nemesis.hits.update(nemesis.disturbed)
             time.sleep(hold)
             try:  # some faults heal only if this block ends without an error
                 if hold >= LONG:
-                    check_doctor(swarm, names[0], nemesis.suspects or nemesis.disturbed or set(targets))
+                    check_doctor(swarm, names[0], nemesis.suspects or nemesis.disturbed or set(targets), nemesis.hits)
             except RuntimeError as complaint:
                 trouble = str(complaint)
     except RuntimeError as error:
