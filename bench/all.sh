@@ -5,6 +5,7 @@
 #
 # DIR has Docker's programs, as for bench/everyday.py, and TRAEFIK is Traefik's program. Without names, it runs those that have no
 # output in OUT yet, so an interrupted run goes on. Ends with 1 if one of them failed or missed its goal. Needs root and ./panal build --page.
+# shellcheck disable=SC2317 # run calls the functions
 set -euo pipefail
 [ $# -ge 3 ] || { sed -n '2,7s/^# \?//p' "$0" >&2; exit 2; }
 out=$(realpath -m "$1") docker=$(realpath -e "$2") traefik=$(realpath -e "$3")

@@ -644,9 +644,11 @@ def firewalld_routes():
 
 
 def is_purged(server):
+    # An idle worker of the kernel keeps the name of the last tunnel that it has served.
     left = server.sh("{ ip -br link; nft list ruleset; cat /proc/mounts; ps -e -o args; ls -d /etc/* /run/* /var/lib/* /usr/lib/* /sys/fs/cgroup/*; } "
-                     "| grep -i '[p]anal' || :")
+                     "| grep -i '[p]anal' | grep -v '^.kworker/' || :")
     same(left, "", "what is left")
+    same(server.sh("ss -Hlun 'sport = :7946'"), "", "the tunnels' socket")
 
 
 @check("routes")
