@@ -19,7 +19,7 @@ options = arguments.parse_args()
 if options.minutes < 4:
     arguments.error("--minutes must be at least 4")
 STORAGE = "/var/lib/panal-bench-memory"
-ADDRESSES = {f"memory-{number}": f"192.168.157.{99 + number}" for number in (1, 2, 3)}
+ADDRESSES = {f"memory-{number}": f"192.168.159.{99 + number}" for number in (1, 2, 3)}
 NODES = list(ADDRESSES)
 GROWTH_MAX = 1.02
 
@@ -93,7 +93,7 @@ def measure():
 
 
 try:
-    machine("create", "--cidr", "192.168.157.1/24", "--memory", "1g", *NODES)
+    machine("create", "--cidr", "192.168.159.1/24", "--memory", "1g", *NODES)
     docker(f"swarm init --advertise-addr {ADDRESSES[NODES[0]]}")
     for node in NODES[1:]:
         docker(f"swarm join --token {docker('swarm join-token -q manager')} {ADDRESSES[NODES[0]]}:2377", node)
