@@ -146,7 +146,7 @@ OWN_HEADERS = ("date", "content-length", "content-type", "retry-after", "x-retry
 def answer(host, words, port):
     """Status and headers. The application tells in one of them what it has got."""
     path, *more = words.split()
-    head = run("curl", "-sk", "--path-as-is", "-o/dev/null", "-D-", "--connect-to", f"::{address[NODES[0]]}:{port}", f"https://{host}.test{path}", *more).splitlines()
+    head = run("curl", "-sSk", "--http1.1", "--path-as-is", "-o/dev/null", "-D-", "--connect-to", f"::{address[NODES[0]]}:{port}", f"https://{host}.test{path}", *more).splitlines()
     return [head[0].strip(), *sorted(line for line in head[1:] if line.split(":")[0] not in OWN_HEADERS and "404" not in head[0])]
 
 
@@ -159,7 +159,8 @@ def guards():
     run(f"{PROGRAM}/panal", "route", "settings", "--traefik-labels", env=reach(NODES[0]))
     create("samples", "--network proxy" + "".join(f" -l traefik.{label}" for label in labels))
     start_traefik()
-    until(lambda: all(status(NODES[0], "inside.test", port) == "200" for port in (443, TRAEFIK_PORT)))
+    until(lambda: status(NODES[0], "inside.test") == "200")
+    until(lambda: status(NODES[0], "inside.test", TRAEFIK_PORT) == "200")
     pairs = [(name, words, answer(name, words, 443), answer(name, words, TRAEFIK_PORT)) for name, (_, requests) in SAMPLES.items() for words in requests]
     for name, words, own, other in pairs:
         print(f"{name} {words}: " + (own[0] if own == other else f"DIFFERS\n  Panal   {own}\n  Traefik {other}"))
@@ -267,7 +268,7 @@ try:
     for step in options.only.split(","):
         {"speed": speed, "cost": cost, "guards": guards, "events": events, "routes": routes}[step]()
 except AssertionError:
-    print(docker("service ls"), machine("ssh", NODES[0], "tail -n 20 /var/log/panal.log"), sep="\n")
+    print(docker("service ls"), run(f"{PROGRAM}/panal", "route", "ls", env=reach(NODES[0])), machine("ssh", NODES[0], "tail -n 20 /var/log/panal.log"), sep="\n")
     raise
 finally:
     machine("rm", "-f", "-y", *NODES)
