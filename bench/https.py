@@ -156,7 +156,7 @@ def guards():
         paths = "&&(Path(`/one`)||PathPrefix(`/two`)||PathPrefix(`/three/`))" * (name == "paths")
         labels += [f"http.routers.{name}.{option}" for option in (f"rule=Host(`{name}.test`){paths}", "tls=true", f"middlewares={name}")]
         labels += [f"http.middlewares.{name}.{option}" for option in middleware.replace("USERS", run("htpasswd", "-nbB", "ana", "secret")).split()]
-    run(f"{PROGRAM}/panal", "route", "settings", "--traefik-labels", env=reach(NODES[0]))
+    run(f"{PROGRAM}/panal", "route", "settings", "--traefik-labels", "--traefik-entrypoints", "websecure", env=reach(NODES[0]))
     create("samples", "--network proxy" + "".join(f" -l traefik.{label}" for label in labels))
     start_traefik()
     until(lambda: status(NODES[0], "inside.test") == "200")
