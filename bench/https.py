@@ -147,7 +147,8 @@ def answer(host, words, port):
     """Status and headers. The application tells in one of them what it has got."""
     path, *more = words.split()
     head = run("curl", "-sSk", "--http1.1", "--path-as-is", "-o/dev/null", "-D-", "--connect-to", f"::{address[NODES[0]]}:{port}", f"https://{host}.test{path}", *more).splitlines()
-    return [head[0].strip(), *sorted(line for line in head[1:] if line.split(":")[0] not in OWN_HEADERS and "404" not in head[0])]
+    code, headers = head[0].split()[1], [line.partition(":") for line in head[1:]]
+    return [code, *sorted(f"{name.lower()}:{value}" for name, _, value in headers if name.lower() not in OWN_HEADERS and code != "404")]
 
 
 def guards():
