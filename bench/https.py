@@ -140,7 +140,7 @@ SAMPLES = {
     "paths": ("redirectscheme.scheme=https", ["/one", "/one/", "/two", "/twofold", "/three", "/three/x"]),
 }
 SEEN = "%[pathq]" + "".join(f",%[req.fhdr({name})]" for name in ["host", "authorization", "x-user", "x-real-ip", *(f"x-forwarded-{part}" for part in ("for", "host", "port", "proto", "prefix"))])
-OWN_HEADERS = ("date", "content-length", "content-type", "retry-after", "x-retry-in", "vary")
+OWN_HEADERS = ("date", "content-length", "transfer-encoding", "content-type", "retry-after", "x-retry-in", "vary")
 
 
 def answer(host, words, port):
