@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Runs the benchmarks of docs/performance.md one after the other, with that page's options. Each one's output goes to OUT/NAME.txt.
+# Runs the benchmarks of docs/performance.md one after the other. Each one's output goes to OUT/NAME.txt, or to NAME.failed.
 #
 #   bench/all.sh OUT DIR TRAEFIK [NAME...]
 #
-# DIR has Docker's programs, as for bench/everyday.py, and TRAEFIK is Traefik's program. Without names, it runs those that have no
-# output in OUT yet, so an interrupted run goes on. Ends with 1 if one of them failed or missed its goal. Needs root and ./panal build --page.
+# DIR has Docker's programs, as for bench/everyday.py, and TRAEFIK is Traefik's program. Without names, it runs those that have not
+# passed in OUT yet, so an interrupted run goes on. Ends with 1 if one of them failed or missed its goal. Needs root and ./panal build --page.
 # shellcheck disable=SC2317 # run calls the functions
 set -euo pipefail
 [ $# -ge 3 ] || { sed -n '2,7s/^# \?//p' "$0" >&2; exit 2; }
@@ -12,6 +12,10 @@ out=$(realpath -m "$1") docker=$(realpath -e "$2") traefik=$(realpath -e "$3")
 shift 3
 names=("$@") status=0
 cd "$(dirname "$(readlink -f "$0")")/.."
+known=$(awk '/^run / { printf " %s", $2 }' bench/all.sh)
+for name in "${names[@]}"; do
+    [[ "$known " == *" $name "* ]] || { echo "bench/all.sh: no benchmark $name; there are:$known" >&2; exit 2; }
+done
 mkdir -p "$out"
 
 # Both engines get Docker's containerd.
@@ -31,10 +35,15 @@ run() {
     elif [[ " ${names[*]} " != *" $name "* ]]; then
         return 0
     fi
+    rm -f "$out/$name".{txt,failed}
     "$@" >"$out/$name.part" 2>&1 </dev/null || ended=$?
-    mv "$out/$name.part" "$out/$name.txt"
     printf '%-20s %5d s  status %d\n' "$name" $((SECONDS - began)) "$ended"
-    [ "$ended" -eq 0 ] || status=1
+    if [ "$ended" -eq 0 ]; then
+        mv "$out/$name.part" "$out/$name.txt"
+    else
+        mv "$out/$name.part" "$out/$name.failed"
+        status=1
+    fi
 }
 
 run everyday bench/everyday.py --chart "$out/performance.svg" "$docker"
