@@ -157,10 +157,12 @@ public final class SimulatedNodes {
                     report(List.copyOf(lastReports.values()));
                 }
                 case Downward.Orders(String _, Assignments all, var _, var _) -> {
+                    link.setBackoffMax(all.backoffMax());
                     send(new Upward.Connected(all.generation()));
                     reportDesiredStates(all.tasks());
                 }
                 case Downward.Changes(String _, var changes, var _, var _) -> {
+                    link.setBackoffMax(changes.rest().backoffMax());
                     boolean hasSettings = changes.settings()
                             .filter(difference -> !difference.put().isEmpty()
                                     || !difference.gone().isEmpty())

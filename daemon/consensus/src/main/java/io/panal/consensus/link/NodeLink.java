@@ -8,6 +8,8 @@ import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,6 +57,8 @@ public final class NodeLink implements AutoCloseable {
             Thread.ofVirtual().name("node-link-", 0).factory());
     /// Connects to the managers, and reads the session's frames.
     private final Thread thread;
+
+    private final Backoff backoff = new Backoff();
     /// The addresses of managers whose last connection attempt failed, most recent last, each with the end of the
     /// avoidance period.
     private final Map<String, Deadline> unresponsive = new LinkedHashMap<>();
@@ -121,6 +125,11 @@ public final class NodeLink implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
+    /// Sets the delay to which the backoff grows while managers open no session; empty for the default.
+    public void setBackoffMax(Optional<Duration> max) {
+        backoff.setMax(max);
+    }
+
     /// Aborts the current session, if any, so that the link connects again.
     public void reconnect(String reason) {
         ClientStream current = session;
@@ -145,9 +154,9 @@ public final class NodeLink implements AutoCloseable {
     /// Opens one session after another until closed, following redirects to the leader, with a jittered backoff
     /// between attempts.
     private void run() {
-        Backoff backoff = new Backoff();
         while (!closed) {
             Duration lasted = Duration.ZERO;
+            boolean hasReachedManager = false;
             Optional<String> next = chooseManager();
             if (next.isEmpty()) {
                 LockSupport.parkNanos(NO_MANAGER_PAUSE.toNanos());
@@ -156,10 +165,12 @@ public final class NodeLink implements AutoCloseable {
             for (int redirects = 0; redirects < REDIRECTIONS_MAX && next.isPresent() && !closed; redirects++) {
                 AttemptResult outcome = attemptSession(next.get());
                 lasted = lasted.plus(outcome.sessionDuration());
+                hasReachedManager |= outcome.hasReachedManager();
                 next = outcome.redirect();
             }
-            LockSupport.parkNanos((long) (backoff.nextDelay(lasted).toNanos()
-                    * (0.5 + ThreadLocalRandom.current().nextDouble())));
+            LockSupport.parkNanos(
+                    (long) (backoff.nextDelay(lasted, hasReachedManager).toNanos()
+                            * (0.5 + ThreadLocalRandom.current().nextDouble())));
         }
     }
 
@@ -189,7 +200,8 @@ public final class NodeLink implements AutoCloseable {
     ///
     /// @param sessionDuration the time for which the session was open; zero if the session was refused
     /// @param redirect the address of the manager to try next, if the node was redirected
-    private record AttemptResult(Duration sessionDuration, Optional<String> redirect) {}
+    /// @param hasReachedManager whether a TCP connection came about
+    private record AttemptResult(Duration sessionDuration, Optional<String> redirect, boolean hasReachedManager) {}
 
     /// Connects to one manager, and blocks until the session ends or is refused.
     private AttemptResult attemptSession(String address) {
@@ -206,6 +218,7 @@ public final class NodeLink implements AutoCloseable {
     private AttemptResult runSession(ManagedChannel channel, ClientStream stream, String address) {
         boolean connected = false;
         boolean isLost = false;
+        boolean isUnreachable = false;
         Stopwatch since = Stopwatch.start();
         String reason = "the manager ended the session";
         Optional<String> elsewhere = Optional.empty();
@@ -232,6 +245,8 @@ public final class NodeLink implements AutoCloseable {
         } catch (IOException e) {
             reason = String.valueOf(e.getMessage());
             isLost = Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE;
+            Throwable cause = Status.fromThrowable(e).getCause();
+            isUnreachable = cause instanceof ConnectException || cause instanceof NoRouteToHostException;
             if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
                 services.onRemoved();
             }
@@ -252,7 +267,7 @@ public final class NodeLink implements AutoCloseable {
             LOG.log(System.Logger.Level.INFO, "could not open a session manager=" + address + " reason=" + reason);
             lastFailure = reason;
         }
-        return new AttemptResult(connected ? since.elapsed() : Duration.ZERO, elsewhere);
+        return new AttemptResult(connected ? since.elapsed() : Duration.ZERO, elsewhere, !isUnreachable);
     }
 
     /// Opens the gRPC stream that the manager has asked for, and serves the request that arrives on the stream.

@@ -27,6 +27,7 @@ import java.util.function.UnaryOperator;
 /// @param logs the retention of removed tasks' logs; always present in orders from the leader
 /// @param checklist the host requirements to check; empty from a leader before 0.4.0
 /// @param homedServices the services whose anonymous volumes the node must protect from a prune
+/// @param backoffMax the longest delay between the node's attempts to open a session; empty for the default
 public record Assignments(
         long generation,
         List<Assignment> tasks,
@@ -41,7 +42,10 @@ public record Assignments(
         Optional<HostChecklist> checklist,
 
         @Since("0.5.0") @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        List<Id<Service>> homedServices) {
+        List<Id<Service>> homedServices,
+
+        @Since("0.5.0") @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Optional<Duration> backoffMax) {
     /// The size of the largest message that a node accepts, which its complete orders must not exceed.
     public static final int MESSAGE_BYTES_MAX = 64 << 20;
 
@@ -67,7 +71,8 @@ public record Assignments(
                 membership,
                 logs,
                 checklist,
-                homedServices);
+                homedServices,
+                backoffMax);
     }
 
     /// Returns a copy with different host requirements for the node to check.
@@ -84,7 +89,8 @@ public record Assignments(
                 membership,
                 logs,
                 next,
-                homedServices);
+                homedServices,
+                backoffMax);
     }
 
     /// The CA certificates that a node must trust, and the CA that must issue the node's certificate.

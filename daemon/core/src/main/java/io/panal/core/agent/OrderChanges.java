@@ -237,6 +237,7 @@ public record OrderChanges(
                 orders.membership(),
                 orders.logs(),
                 orders.checklist(),
-                orders.homedServices());
+                orders.homedServices(),
+                orders.backoffMax());
     }
 }

@@ -67,7 +67,8 @@ class LastOrdersTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     private List<Network> randomNetworks() {
@@ -173,7 +174,8 @@ class LastOrdersTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                Optional.empty());
 
         Downward word = manager.encode("session", orders);
 
@@ -231,7 +233,8 @@ class LastOrdersTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     @Test
@@ -292,7 +295,8 @@ class LastOrdersTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    List.of());
+                    List.of(),
+                    Optional.empty());
             kept = receiveOnNode(manager.encode("session", orders)).tasks();
         }
 

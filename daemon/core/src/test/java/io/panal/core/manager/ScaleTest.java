@@ -56,10 +56,25 @@ class ScaleTest {
 
         assertThat(cluster.advance(Duration.ofSeconds(25)).view.nodes().all()).noneMatch(Node::isDown);
         cluster.connectNode(new Id<>("late1"), "192.168.0.2", Map.of());
-        assertThat(cluster.advance(Duration.ofSeconds(10)).view.nodes().all()).noneMatch(Node::isDown);
-        assertThat(cluster.advance(Duration.ofSeconds(6)).view.nodes().all())
+        assertThat(cluster.advance(Duration.ofSeconds(29)).view.nodes().all()).noneMatch(Node::isDown);
+        assertThat(cluster.advance(Duration.ofSeconds(2)).view.nodes().all())
                 .filteredOn(Node::isDown)
                 .hasSize(998);
+    }
+
+    @Test
+    void aNodeThatJoinedASmallSwarmLearnsToBackOffFurtherWhenTheSwarmGrows() {
+        FakeCluster cluster = FakeCluster.of(0);
+        FakeNode early = cluster.settle().nodes.get(FakeCluster.MANAGER);
+        assertThat(early.lastOrders.orElseThrow().backoffMax()).isEmpty();
+
+        for (int i = 1; i < 600; i++) {
+            cluster.submit(
+                    new Command.AdmitNode(new Id<>("late" + i), Node.Role.WORKER, "192.168.0.2", Optional.empty()));
+        }
+        cluster.settle();
+
+        assertThat(early.lastOrders.orElseThrow().backoffMax()).hasValue(Duration.ofMillis(512 * 15));
     }
 
     @Test

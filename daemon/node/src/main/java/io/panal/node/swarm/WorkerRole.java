@@ -288,6 +288,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             scheduleHeartbeats();
         }
 
+        link.setBackoffMax(assignments.backoffMax());
         needsWireGuard = assignments.network().wireGuard().stage().isSending();
         attachments.onOrders(assignments.network());
         work.volumes().onOrders(assignments.volumes());

@@ -181,7 +181,8 @@ final class AgentSession {
                 desired.membership(),
                 desired.logs(),
                 desired.checklist(),
-                desired.homedServices());
+                desired.homedServices(),
+                desired.backoffMax());
         if (!isSameNetwork) {
             expectAcknowledgement(next.generation());
         }
@@ -211,6 +212,7 @@ final class AgentSession {
                 && one.logs().equals(other.logs())
                 && one.checklist().equals(other.checklist())
                 && one.homedServices().equals(other.homedServices())
+                && one.backoffMax().equals(other.backoffMax())
                 && one.trust().equals(other.trust());
     }
 }

@@ -37,11 +37,6 @@ final class NodeTimeouts {
     /// The status message of a node that is marked as down after announcing a planned stop.
     private static final String DAEMON_STOPPED_MESSAGE = NodeText.DAEMON_STOPPED.format();
 
-    /// Scales the time that nodes get to reconnect to a new leader with the swarm's size. Each node adds this time
-    /// for a TLS handshake and reports, because all nodes connect at once. With more than 500 nodes, the total
-    /// exceeds the default timeout of three heartbeats.
-    private static final Duration RECONNECT_TIME_PER_NODE = Duration.ofMillis(30);
-
     /// The factor by which a new leader may extend the reconnect timeout while nodes are still connecting.
     private static final int RECONNECT_EXTENSION_FACTOR = 4;
 
@@ -263,9 +258,11 @@ final class NodeTimeouts {
         // A restarting leader has announced the pause to no other manager (see #onNodePaused). The kernel probes
         // detect a dead manager sooner.
         Duration first = node.isManager() ? grace.multipliedBy(2) : grace;
-        Duration allowed = RECONNECT_TIME_PER_NODE.multipliedBy(view.nodes().size());
+        Duration allowed = ReconnectTimes.allowance(view.nodes().size());
+        // A node that the crowd has kept out needs time for another attempt.
+        Instant afterLastArrival = later(lastArrival.plus(grace), lastArrival.plus(allowed));
         Instant whileOthersArrive =
-                earlier(lastArrival.plus(grace), activeSince.plus(allowed.multipliedBy(RECONNECT_EXTENSION_FACTOR)));
+                earlier(afterLastArrival, activeSince.plus(allowed.multipliedBy(RECONNECT_EXTENSION_FACTOR)));
         return later(since.plus(first), later(activeSince.plus(allowed), whileOthersArrive));
     }
 

@@ -108,7 +108,8 @@ final class Orders {
                         node.membership().dismissed())),
                 common.logs(),
                 Optional.of(checklist),
-                AnonymousVolumes.servicesOn(node.id(), common.view()));
+                AnonymousVolumes.servicesOn(node.id(), common.view()),
+                ReconnectTimes.backoffMax(common.view().nodes().size()));
     }
 
     /// Returns the CA certificate and the desired issuer key that nodes must trust.
