@@ -75,7 +75,8 @@ run release-loop bench/release-loop.py --docker "$docker" --only line,jar --roun
 run month bench/month.py
 run images env DOCKER="$docker" bench/images.sh
 run engine with_docker bench/engine.py --only pull
-run volumes bench/volumes.py --only flush,files --file-systems ext4
+run volumes bench/volumes.py --only flush --file-systems ext4
+run volumes-files bench/volumes.py --only files --file-systems ext4
 run standby bench/standby.py --only speed,power,drain --seconds 60
 run standby-disk bench/standby.py --only disk --interval 60
 run dashboard bench/dashboard.py --seconds 30 --steps load,change,cost

@@ -84,7 +84,8 @@ def swarm(kind):
     os.environ["MACHINE_STORAGE_PATH"] = f"{storage}/machines"
     try:
         run("truncate", "-s", f"{options.megabytes * 12 + 4000}M", f"{place}/image")
-        run(f"mkfs.{kind}", "-q", f"{place}/image")
+        # The machines share the inodes, and each copy of the volume needs --files of them.
+        run(f"mkfs.{kind}", "-q", *(["-i", "4096"] if kind == "ext4" else []), f"{place}/image")
         os.mkdir(storage)
         device = run("losetup", "--find", "--show", "--direct-io=on", f"{place}/image")
         try:
