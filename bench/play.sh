@@ -20,7 +20,7 @@ trap clean EXIT
 
 play ls >/dev/null # builds what is not built yet
 begin=$(now)
-play --listen "127.0.0.1:$port" >"$directory.log" 2>&1 &
+./panal play --directory "$directory" --listen "127.0.0.1:$port" >"$directory.log" 2>&1 &
 server=$!
 until token=$(grep -o 'token=.*' "$directory.log") && curl -fs -o /dev/null "$url/"; do sleep 0.02; done
 row "from panal play to its page" $((($(now) - begin) / 1000000)) ms
