@@ -7,6 +7,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -24,6 +25,8 @@ import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -73,6 +76,12 @@ final class LinkClient {
             state = channel.getState(true);
         }
         return state == ConnectivityState.READY ? Connected.YES : Connected.NO;
+    }
+
+    /// Returns whether a call has failed because no TCP connection came about.
+    static boolean isUnreachable(IOException failure) {
+        Throwable cause = Status.fromThrowable(failure).getCause();
+        return cause instanceof ConnectException || cause instanceof NoRouteToHostException;
     }
 
     /// Opens a mutual TLS channel that presents this node's certificate and accepts only managers of the same

@@ -8,8 +8,6 @@ import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -245,8 +243,7 @@ public final class NodeLink implements AutoCloseable {
         } catch (IOException e) {
             reason = String.valueOf(e.getMessage());
             isLost = Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE;
-            Throwable cause = Status.fromThrowable(e).getCause();
-            isUnreachable = cause instanceof ConnectException || cause instanceof NoRouteToHostException;
+            isUnreachable = LinkClient.isUnreachable(e);
             if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
                 services.onRemoved();
             }

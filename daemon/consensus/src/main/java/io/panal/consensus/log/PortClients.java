@@ -1,5 +1,6 @@
 package io.panal.consensus.log;
 
+import io.panal.core.manager.dispatcher.ReconnectTimes;
 import io.panal.kernel.listener.Budget;
 import io.panal.kernel.time.Stopwatch;
 import java.net.InetAddress;
@@ -18,9 +19,8 @@ import java.util.Optional;
 /// with the most. Each connection costs a TLS handshake, so each address is also rate-limited. Connections of
 /// nodes do not count towards the rate.
 final class PortClients {
-    /// Limits the open connections to the managers' port that have not presented a node certificate yet. The limit
-    /// allows for a thousand nodes reconnecting at once, because each handshake takes only milliseconds.
-    static final int UNTRUSTED_CONNECTIONS_MAX = 256;
+    /// Limits the open connections to the managers' port that have not presented a node certificate yet.
+    static final int UNTRUSTED_CONNECTIONS_MAX = ReconnectTimes.CONCURRENT_HANDSHAKES;
     /// The TLS handshakes that one address may begin in a burst. A joining node needs two.
     static final int HANDSHAKE_BURST = 100;
 

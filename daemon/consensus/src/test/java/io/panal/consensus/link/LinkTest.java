@@ -526,6 +526,34 @@ class LinkTest {
     }
 
     @Test
+    void aPortThatCutsTheHandshakeOffIsReachedAndAClosedOneIsNot() throws Exception {
+        Identity worker = joinWorker();
+        try (var busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Thread.startVirtualThread(() -> {
+                try (var evicted = busy.accept()) {
+                    int _ = evicted.getInputStream().read();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+
+            assertThat(LinkClient.isUnreachable(failToOpenSession(worker, busy.getLocalPort())))
+                    .isFalse();
+        }
+        assertThat(LinkClient.isUnreachable(failToOpenSession(worker, freePort())))
+                .isTrue();
+    }
+
+    private static IOException failToOpenSession(Identity node, int port) {
+        ManagedChannel channel = LinkClient.channel("127.0.0.1:" + port, node);
+        try (ClientStream stream = LinkClient.openStream(channel, LinkProtocol.SESSION)) {
+            return assertThatIOException().isThrownBy(stream::receive).actual();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
     void aSessionCarriesMessagesInBothDirectionsAndIsReopened() throws Exception {
         Identity worker = joinWorker();
         RecordingAgent agent = connect(worker, List.of(firstManager.address()));

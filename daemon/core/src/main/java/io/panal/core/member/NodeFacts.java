@@ -70,7 +70,7 @@ public record NodeFacts(
     /// The state of the node's membership files and Raft log on disk.
     ///
     /// @param isStoredAsManager whether the file `seat` records the manager role
-    /// @param isSeatOld whether that file lacks manager addresses that the node has learned
+    /// @param isSeatOld whether that file lacks manager addresses or a backoff that the node has learned
     /// @param hasLog whether the log's directory exists
     /// @param log the log's id; empty if there is no log or the id cannot be read
     /// @param hasRoom whether there is enough free space to open a log

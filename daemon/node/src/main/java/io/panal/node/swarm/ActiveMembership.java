@@ -89,7 +89,7 @@ final class ActiveMembership implements AutoCloseable {
         identity = new Identity(saved.credentials());
         keys = new NodeKeys(identity, files.certificates());
         links = new ManagerLinks(identity);
-        contact = new LeaderContact(details.managers(), onChange);
+        contact = new LeaderContact(details, onChange);
         description = NodeDescription.of(host);
         var connection = new WorkerRole.Connection(identity, contact, this::sessionManagers, this::dialAddress);
         agent = new WorkerRole(host, buildHello(""), connection, this::onStreamOpened);
@@ -108,7 +108,7 @@ final class ActiveMembership implements AutoCloseable {
         NodeFacts.Address other = address.isPresent() ? NodeFacts.Address.CHANGED : NodeFacts.Address.GONE;
         var disk = new NodeFacts.Disk(
                 details.manager(),
-                !details.managers().equals(contactState.managers()),
+                !details.equals(contactState.applyTo(details)),
                 Files.exists(files.log()),
                 LogDirectories.readLogId(files.log()),
                 canWriteLog());
@@ -203,7 +203,7 @@ final class ActiveMembership implements AutoCloseable {
 
     /// Saves this node's swarm membership file, with the latest known manager addresses.
     void store(Details next) throws IOException {
-        Details whole = next.withManagers(contact.snapshot().managers());
+        Details whole = contact.snapshot().applyTo(next);
         files.membershipFile().save(whole);
         details = whole;
     }

@@ -32,10 +32,16 @@ final class LeaderContact {
             Optional<Membership.Orders> orders,
             Assignments.Trust trust,
             List<String> managers,
+            Optional<Duration> backoffMax,
             long generation,
             Session session,
             String leader,
-            Optional<String> otherHost) {}
+            Optional<String> otherHost) {
+        /// Returns the details with what a restarted node needs to find the leader.
+        MembershipFile.Details applyTo(MembershipFile.Details details) {
+            return details.withManagers(managers).withBackoffMax(backoffMax);
+        }
+    }
 
     /// Triggers a reconciliation of the node's swarm membership; must not block.
     private final Runnable onChange;
@@ -45,6 +51,8 @@ final class LeaderContact {
     private Assignments.Trust trust = Assignments.Trust.UNCHANGED;
     /// The last known `host:port` addresses of the managers.
     private List<String> managers;
+    /// The longest delay between attempts to open a session; empty for the default.
+    private Optional<Duration> backoffMax;
     /// The number of times the swarm has been recreated, as the highest value learned from other managers; 0 if no
     /// recreation was announced.
     private long generation;
@@ -62,10 +70,10 @@ final class LeaderContact {
 
     /// Creates the state of a node that has no session yet.
     ///
-    /// @param managers the last known manager addresses; not empty
     /// @param onChange the callback for changes; must not block
-    LeaderContact(List<String> managers, Runnable onChange) {
-        this.managers = managers;
+    LeaderContact(MembershipFile.Details stored, Runnable onChange) {
+        managers = stored.managers();
+        backoffMax = stored.backoffMax();
         leader = managers.getFirst();
         this.onChange = onChange;
     }
@@ -77,7 +85,7 @@ final class LeaderContact {
                 .orElse(Session.STOPPED);
         Session session = isOpen ? Session.OPEN : disconnectedState;
         Session effectiveSession = otherHost.isPresent() ? Session.REFUSED : session;
-        return new ContactState(orders, trust, managers, generation, effectiveSession, leader, otherHost);
+        return new ContactState(orders, trust, managers, backoffMax, generation, effectiveSession, leader, otherHost);
     }
 
     /// Records that the agent is looking for the leader, after the agent's start or the end of a session.
@@ -110,6 +118,7 @@ final class LeaderContact {
         orders = assignments.membership();
         trust = assignments.trust();
         managers = assignments.managers().isEmpty() ? managers : assignments.managers();
+        backoffMax = assignments.backoffMax();
         if (!snapshot().equals(before)) {
             onChange.run();
         }

@@ -1,10 +1,12 @@
 package io.panal.node.swarm;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.api.codec.Codec;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.network.dataplane.HostAddress;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +23,7 @@ public record MembershipFile(Path path) {
     /// @param dataPathAddress the underlay address for overlay packets
     /// @param managers the last known addresses of managers, as `host:port`
     /// @param hostAddress the host's own address behind the advertised address; empty in files from release 0.1.0
+    /// @param backoffMax as the leader last ordered it, for when all nodes of a large swarm start at once
     public record Details(
             String clusterId,
             String nodeId,
@@ -29,7 +32,8 @@ public record MembershipFile(Path path) {
             String advertiseAddress,
             String dataPathAddress,
             List<String> managers,
-            Optional<HostAddress> hostAddress) {
+            Optional<HostAddress> hostAddress,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Duration> backoffMax) {
         public Details {
             managers = List.copyOf(managers);
         }
@@ -53,7 +57,8 @@ public record MembershipFile(Path path) {
                     advertise.toString(),
                     NodeAddresses.resolveDataPath(requested.dataPath(), advertise),
                     managers.isEmpty() ? List.of(advertise.toString()) : managers,
-                    HostAddress.forAdvertisedAddress(advertise.host(), isFixed));
+                    HostAddress.forAdvertisedAddress(advertise.host(), isFixed),
+                    Optional.empty());
         }
 
         /// Returns the same node's details with the requested addresses. Addresses that the request omits are
@@ -78,7 +83,8 @@ public record MembershipFile(Path path) {
                     advertised,
                     dataPath,
                     List.of(advertised),
-                    hostAddress);
+                    hostAddress,
+                    backoffMax);
         }
 
         /// Returns a copy in which the host's new address replaces the previous address, as the advertised and
@@ -90,18 +96,55 @@ public record MembershipFile(Path path) {
                     : advertiseAddress;
             String dataPath = dataPathAddress.equals(from) ? next.address() : dataPathAddress;
             return new Details(
-                    clusterId, nodeId, manager, listenAddress, advertise, dataPath, managers, Optional.of(next));
+                    clusterId,
+                    nodeId,
+                    manager,
+                    listenAddress,
+                    advertise,
+                    dataPath,
+                    managers,
+                    Optional.of(next),
+                    backoffMax);
         }
 
         /// Returns a copy with another list of manager addresses.
         Details withManagers(List<String> others) {
             return new Details(
-                    clusterId, nodeId, manager, listenAddress, advertiseAddress, dataPathAddress, others, hostAddress);
+                    clusterId,
+                    nodeId,
+                    manager,
+                    listenAddress,
+                    advertiseAddress,
+                    dataPathAddress,
+                    others,
+                    hostAddress,
+                    backoffMax);
+        }
+
+        Details withBackoffMax(Optional<Duration> max) {
+            return new Details(
+                    clusterId,
+                    nodeId,
+                    manager,
+                    listenAddress,
+                    advertiseAddress,
+                    dataPathAddress,
+                    managers,
+                    hostAddress,
+                    max);
         }
 
         Details withIds(String cluster, String node) {
             return new Details(
-                    cluster, node, manager, listenAddress, advertiseAddress, dataPathAddress, managers, hostAddress);
+                    cluster,
+                    node,
+                    manager,
+                    listenAddress,
+                    advertiseAddress,
+                    dataPathAddress,
+                    managers,
+                    hostAddress,
+                    backoffMax);
         }
 
         Details withManagerRole(boolean manages) {
@@ -113,7 +156,8 @@ public record MembershipFile(Path path) {
                     advertiseAddress,
                     dataPathAddress,
                     managers,
-                    hostAddress);
+                    hostAddress,
+                    backoffMax);
         }
     }
 

@@ -133,6 +133,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
                 new Id<>(identity.name().nodeId()), () -> currentHello().description(), host.run());
         this.work = host.work().apply(here, loop::post);
         this.link = new NodeLink(identity, connection.managers(), connection.dialAddress(), this);
+        link.setBackoffMax(contact.snapshot().backoffMax());
     }
 
     /// Reports the containers that already run on the host to the agent, starts the worker's threads, and connects

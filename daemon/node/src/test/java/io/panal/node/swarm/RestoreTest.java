@@ -76,7 +76,15 @@ class RestoreTest {
         new DurableFile(swarm.resolve("intent")).save(Codec.JSON.write(Map.of("Kind", "LEAVE")));
         new MembershipFile(swarm.resolve("seat"))
                 .save(new MembershipFile.Details(
-                        "c", "n", false, "", "10.0.0.1:2377", "10.0.0.1", List.of("10.0.0.2:2377"), Optional.empty()));
+                        "c",
+                        "n",
+                        false,
+                        "",
+                        "10.0.0.1:2377",
+                        "10.0.0.1",
+                        List.of("10.0.0.2:2377"),
+                        Optional.empty(),
+                        Optional.empty()));
         for (int start = 0; start < 2; start++) {
             try (SwarmNode node = node()) {
                 node.restore();
@@ -97,6 +105,7 @@ class RestoreTest {
                         "10.0.0.1:2377",
                         "10.0.0.1",
                         List.of("10.0.0.1:2377"),
+                        Optional.empty(),
                         Optional.empty()));
         try (SwarmNode node = node()) {
             assertThat(node.membership().state()).isEqualTo("active");

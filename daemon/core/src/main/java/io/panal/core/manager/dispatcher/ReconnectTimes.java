@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// Scales the times of a reconnect with the swarm's size, because all nodes connect to a new leader at once.
-final class ReconnectTimes {
+public final class ReconnectTimes {
     /// The time for a node's TLS handshake and reports. With more than 500 nodes, the total exceeds the default
     /// timeout of three heartbeats.
     private static final Duration TIME_PER_NODE = Duration.ofMillis(30);
 
     /// The number of handshakes that a manager's port has open at once. Each further one evicts another, so with
     /// more nodes and quick retries hardly any handshake ends.
-    private static final int CONCURRENT_HANDSHAKES = 256;
+    public static final int CONCURRENT_HANDSHAKES = 256;
 
     private ReconnectTimes() {}
 
