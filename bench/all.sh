@@ -66,7 +66,6 @@ run writes with_docker bench/writes.py
 run node-cost bench/node-cost.py ./panal "$docker" /bin/busybox
 run scaling bench/scaling.py --only wake,load
 run million bench/million.py --heap 4g --steps lists,leader --timeout 1500
-run reconnect bench/million.py --tasks 100000 --services 1000 --heap 4g --steps leader
 run start-rate bench/million.py --nodes 500 --tasks 500000 --services 5000 --heap 4g --steps=
 run start-rate-overlays bench/million.py --nodes 500 --tasks 60000 --services 600 --networks 600 --heap 4g --steps=
 run heap bench/turn.sh more 1000 100 10000
