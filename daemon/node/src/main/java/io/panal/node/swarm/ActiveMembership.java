@@ -201,7 +201,7 @@ final class ActiveMembership implements AutoCloseable {
         return dialAddress(contact.snapshot().leader());
     }
 
-    /// Saves this node's swarm membership file, with the latest known manager addresses.
+    /// Saves this node's swarm membership file, with the latest known manager addresses and backoff.
     void store(Details next) throws IOException {
         Details whole = contact.snapshot().applyTo(next);
         files.membershipFile().save(whole);

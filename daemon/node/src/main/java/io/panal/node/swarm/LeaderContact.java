@@ -37,7 +37,7 @@ final class LeaderContact {
             Session session,
             String leader,
             Optional<String> otherHost) {
-        /// Returns the details with what a restarted node needs to find the leader.
+        /// Returns a copy of the details with this state's manager addresses and backoff.
         MembershipFile.Details applyTo(MembershipFile.Details details) {
             return details.withManagers(managers).withBackoffMax(backoffMax);
         }
@@ -109,8 +109,8 @@ final class LeaderContact {
         return !logTrustDeadline.isOver();
     }
 
-    /// Handles a new desired state from the leader: stores this node's requested swarm role, the root CAs and the
-    /// manager addresses. Also marks the session as open.
+    /// Handles a new desired state from the leader: stores this node's requested swarm role, the root CAs, the
+    /// manager addresses and the backoff. Also marks the session as open.
     synchronized void onOrdersReceived(String leaderAddress, Assignments assignments) {
         ContactState before = snapshot();
         leader = leaderAddress;

@@ -23,7 +23,7 @@ public record MembershipFile(Path path) {
     /// @param dataPathAddress the underlay address for overlay packets
     /// @param managers the last known addresses of managers, as `host:port`
     /// @param hostAddress the host's own address behind the advertised address; empty in files from release 0.1.0
-    /// @param backoffMax as the leader last ordered it, for when all nodes of a large swarm start at once
+    /// @param backoffMax the longest delay between attempts to open a session; empty for the default
     public record Details(
             String clusterId,
             String nodeId,
